@@ -20,7 +20,7 @@ const BUNDLES = /\.mjs$/;
 
 /** The files that start several nodes, and two small files that run for many minutes. */
 const LONGEST_FILES =
-  /\/test\/(?:chaos\/|e2e\/(?:faults\/|channels\/|web\/channels))|\/(?:crash|faults)\.long\./;
+  /\/test\/(?:chaos\/|e2e\/(?:faults\/|channels\/|web\/channels|install\/package))|\/(?:crash|faults)\.long\./;
 
 /** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
 class LongestFilesFirst extends BaseSequencer {

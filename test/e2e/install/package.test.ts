@@ -33,6 +33,7 @@ import {
   UNTRACKED_FILE,
   unpackArchive,
 } from "./support/installation.ts";
+import { expectReleasedChainContinues } from "./support/upgrade-story.ts";
 
 const WAIT = { timeout: 120_000, interval: 200 };
 await buildRelease();
@@ -258,6 +259,10 @@ describe("the archive", () => {
     const running = run("current/bin/touchmark-node", ["start"], { cwd });
     const lines = [next, previous, next].map((it) => `${running.child.pid} ${it}\n`);
     expect((await running).stdout).toBe(lines.join(""));
+  });
+
+  test("N-376 a chain of the previous release continues with an open order, a dispute, a spreading failure, a pending approval and a channel", async () => {
+    await expectReleasedChainContinues(archive);
   });
 
   test("N-376 the unit and the image start the script that can switch, and the image has previous/", async () => {

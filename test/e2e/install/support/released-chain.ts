@@ -3,7 +3,17 @@ import { join } from "node:path";
 import { getLedgerVersions } from "@touchmark/api";
 import { createdId, op, readEvents, Submitter, TransactionBuilder } from "@touchmark/client";
 import { nativeSignerOf, readKeyFile } from "@touchmark/client/native";
-import { Duration, type Id, idToText, MILLISECOND, MINUTE, must, Quantity, type Signer, toDigest } from "@touchmark/core";
+import {
+  Duration,
+  type Id,
+  idToText,
+  MILLISECOND,
+  MINUTE,
+  must,
+  Quantity,
+  type Signer,
+  toDigest,
+} from "@touchmark/core";
 import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION, type Op, PARTS_MAX, SINGLETON_KEY, versions } from "@touchmark/state";
 import { expect, vi } from "vitest";
@@ -21,7 +31,15 @@ const SPLITS = 24;
 /** Runs the demos with the archive's previous release, and returns the stopped devnet. */
 export async function writeReleasedChain(archive: string): Promise<TestDevnet> {
   const home = join(scratchDirectory(), "net");
-  const network = ["--home", home, "--port-base", `${await claimPorts()}`, "--validators", "1", "--no-servers"];
+  const network = [
+    "--home",
+    home,
+    "--port-base",
+    `${await claimPorts()}`,
+    "--validators",
+    "1",
+    "--no-servers",
+  ];
   const program = join(archive, PREVIOUS_DIRECTORY, "bin/touchmark");
 
   await run(program, ["devnet", ...network, "--demo", "channel", "--exit"]);
@@ -96,7 +114,11 @@ export async function heightsOfWarnings(devnet: TestDevnet, lots: readonly strin
   const heights: number[] = [];
   const signal = AbortSignal.timeout(WAIT.timeout);
 
-  for await (const { event, height } of readEvents({ apis: [await apiOf(devnet, "moe")], from: "0.0", signal })) {
+  for await (const { event, height } of readEvents({
+    apis: [await apiOf(devnet, "moe")],
+    from: "0.0",
+    signal,
+  })) {
     if (event.kind !== "recall.marked" || event.subject.kind !== "lot") continue;
     if (unmarked.delete(idToText("lot", event.subject.id))) heights.push(height);
     if (unmarked.size === 0) break;

@@ -1,3 +1,0 @@
-import { test } from "vitest";
-import { expectReleasedChainContinues } from "./support/upgrade-story.ts";
-test("x", () => expectReleasedChainContinues("/tmp/arch"));
