@@ -41,7 +41,11 @@ function floodedBuyer() {
   ledger.wait(must(it.order(order).until, "a deadline") + HOUR - ledger.now);
 
   for (let held = 0; held < HOSTILE_HOLDS; held += HOLDS_PER_TRANSACTION) {
-    it.mustSend("Max", ...new Array<Named>(HOLDS_PER_TRANSACTION).fill(holdForCy(it, 1, DAY)));
+    // The deadlines differ, because a registrar cannot count equal items that two polls divide between them.
+    const holds = Array.from({ length: HOLDS_PER_TRANSACTION }, (_, at) =>
+      holdForCy(it, 1, DAY + BigInt(at)),
+    );
+    it.mustSend("Max", ...holds);
     ledger.wait(SECOND);
   }
 

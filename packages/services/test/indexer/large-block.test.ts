@@ -18,7 +18,10 @@ test("N-660 attack: the index writes a large block in parts, so the block need n
   const chain = new FakeChainReader([], [{ writes: [], receipts: block }]);
   let read = 0;
   let readAtFirstWrite: number | undefined;
+  // The fake chain computes an outcome from the receipts, which must not count as a read.
+  const outcome = chain.outcome(chain.height);
   Object.assign(chain, {
+    outcome: () => outcome,
     *receipts() {
       for (const receipt of block) {
         read++;
