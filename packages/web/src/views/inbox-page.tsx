@@ -208,5 +208,5 @@ export function InboxSummary({ empty = "Nothing waits for you." }: { readonly em
 
 export const InboxPage = signedInPage("see your inbox", InboxList, {
   title: "Inbox",
-  description: "What waits for you: the most important things first.",
+  description: "What waits for you, in order of importance.",
 });
