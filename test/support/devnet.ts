@@ -291,6 +291,27 @@ export async function operatorDevnet(chain?: ChainName): Promise<TestDevnet> {
   return devnet;
 }
 
+/** Like `inProcessDevnet`, but the ledger has the companies' names, as it does after `pnpm start`. */
+export async function companyDevnet(): Promise<TestDevnet> {
+  const prepared = await preparedChain("companies", "members", async (directory) => {
+    const plan = { directory, validators: 1, portBase: await claimPorts(), access: "members" } as const;
+    await createDevnet({ ...plan, hasCompanyNames: true }, nodeInitialiser(realNodeHost()));
+    await setUpInProcess(directory);
+  });
+  const home = join(scratchDirectory(), "net");
+  await copyDevnet(prepared, home);
+
+  const devnet = new TestDevnet(home);
+  await devnet.startInProcess();
+  return devnet;
+}
+
+async function setUpInProcess(directory: string): Promise<void> {
+  const devnet = new TestDevnet(directory);
+  await devnet.startInProcess();
+  await setUp(devnet.actors).finally(() => devnet.stop());
+}
+
 /** The home of a stopped devnet for a story. It is like the `setup` chain, but it runs only in the test's process. */
 export async function storyHome(validators: number, preset = "all"): Promise<string> {
   const prepared = await preparedChain(`story-${validators}-${preset}`, "members", async (directory) => {
@@ -298,9 +319,7 @@ export async function storyHome(validators: number, preset = "all"): Promise<str
     const plan = { directory, validators, domains, portBase: await claimPorts(), access: "members" } as const;
     // L-54: a story skips days with one block. With this parameter, the gap does not extend deadlines.
     await createDevnet(plan, nodeInitialiser(realNodeHost()), [genesisParameter("outageGap", "36500d")]);
-    const devnet = new TestDevnet(directory);
-    await devnet.startInProcess();
-    await setUp(devnet.actors).finally(() => devnet.stop());
+    await setUpInProcess(directory);
   });
   const home = join(scratchDirectory(), "net");
   await copyDevnet(prepared, home);

@@ -122,7 +122,7 @@ class Lot(Linked, metaclass=PoolMeta):
 
 class Product(Linked, Exported, metaclass=PoolMeta):
     __name__ = "product.product"
-    touchmark_source = fields.Char("Supplier's Part", help="A member's part, such as sue/RESIN.")
+    touchmark_source = fields.Char("Supplier's Part", help="A member's part, written as COMPANY/NUMBER.")
     touchmark_source_id = fields.Char("Supplier's Part ID")
     touchmark_terms = fields.Char("Accepted Royalty", help="The digest at the end of a failed batch's error.")
 

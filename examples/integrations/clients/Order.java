@@ -14,13 +14,13 @@ public class Order {
     var buying = new PurchasingApi(connect("MIA"));
 
     run(parts::partCreate, PartCreateRequest::getStatus, "create-nut", new PartCreateInput().number("NUT-6").name("Nut"));
-    run(parts::partShare, PartShareRequest::getStatus, "share-nut", new PartShareInput().addPartsItem("NUT-6").with("mia"));
+    run(parts::partShare, PartShareRequest::getStatus, "share-nut", new PartShareInput().addPartsItem("NUT-6").with("Mia Fertigung GmbH"));
 
     var order = new PurchaseCreateInput()
         .reference("PO3001")
-        .supplier("max")
+        .supplier("Max Vermeer Techniek BV")
         .payment(PurchaseCreateInput.PaymentEnum.RECEIPT)
-        .addLinesItem(new PurchaseLine().part("max/NUT-6").quantity("500").price("0.12"));
+        .addLinesItem(new PurchaseLine().part("Max Vermeer Techniek BV/NUT-6").quantity("500").price("0.12"));
     run(buying::purchaseCreate, PurchaseCreateRequest::getStatus, "order-3001", order);
     if (selling.getPurchase("PO3001").getRecord().getStatus().toString().equals("PLACED")) {
       var confirmation = new PurchaseConfirmInput().purchase("PO3001");

@@ -48,10 +48,10 @@ def run(client: AuthenticatedClient, task: Task[Body, Result], key: str, body: B
 buyer, supplier = (AuthenticatedClient(os.environ[it], token=os.environ[f"{it}_KEY"]) for it in ("MIA", "MAX"))
 
 bolt = run(supplier, part_create.sync, "create-bolt", tm.PartCreateInput(number="BOLT-6", name="Bolt"))
-run(supplier, part_share.sync, "share-bolt", tm.PartShareInput(parts=[bolt.part], with_="mia"))
+run(supplier, part_share.sync, "share-bolt", tm.PartShareInput(parts=[bolt.part], with_="Mia Fertigung GmbH"))
 
 order = run(buyer, purchase_create.sync, "order-2001", tm.PurchaseCreateInput(
-    reference="PO2001", supplier="max", payment=tm.PurchaseCreateInputPayment.RECEIPT,
+    reference="PO2001", supplier="Max Vermeer Techniek BV", payment=tm.PurchaseCreateInputPayment.RECEIPT,
     lines=[tm.PurchaseLine(part=bolt.part, quantity="500", price="0.12")],
 ))
 if checked(get_purchase.sync(order.purchase, client=supplier)).record.status == "PLACED":

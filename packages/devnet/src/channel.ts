@@ -13,10 +13,18 @@ import {
   saveChannel,
 } from "@touchmark/client/native";
 import { DAY, Duration, type Id } from "@touchmark/core";
-import { chainSpace, channelJoinDigest, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
+import {
+  chainSpace,
+  channelJoinDigest,
+  channels,
+  participants,
+  type Role,
+  SINGLETON_KEY,
+} from "@touchmark/state";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
+import type { Profile } from "./companies.ts";
 import {
   apiUrl,
   CHANNEL_NAME,
@@ -48,6 +56,13 @@ interface DevnetChannelOptions {
   readonly size?: number;
   /** Whether a relayer runs while the nodes do. The default is true. */
   readonly relays?: boolean;
+}
+
+/** A participant has the same name and country in the channel as on the main chain. */
+async function registeredProfile(main: Actors, key: string): Promise<Profile> {
+  const client = await main.as(key);
+  const { name = key, country } = await client.require(participants, main.account(key));
+  return { name, country };
 }
 
 export class DevnetChannel {
@@ -140,6 +155,7 @@ export class DevnetChannel {
     const people = await Promise.all(
       [...members, ...GUESTS].map(async (name) => ({
         name,
+        profile: await registeredProfile(main, name),
         roles: MEMBERS[name] ?? PARTICIPANTS[name]?.roles ?? [],
         secret: await main.secret(name),
       })),

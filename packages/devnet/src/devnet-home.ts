@@ -17,7 +17,7 @@ import {
   runNodeCommand,
   writeKeyFile,
 } from "@touchmark/client/native";
-import { bytesToHex, idToText, type Json, type SecretKey } from "@touchmark/core";
+import { bytesToHex, idToText, type Json, must, type SecretKey } from "@touchmark/core";
 import { genesisFormatMismatch, ledgerSecretToText, type Role } from "@touchmark/state";
 import {
   draftFromRequests,
@@ -26,6 +26,7 @@ import {
   signFounderRequest,
   signOperatorRequest,
 } from "@touchmark/tasks/internal/governance";
+import type { Profile } from "./companies.ts";
 import { DevnetError } from "./errors.ts";
 import { listenOnLoopback } from "./listen.ts";
 
@@ -57,6 +58,8 @@ export interface DevnetPlan {
   readonly access: Access | undefined;
   /** From `genesisDomains`. The default is all optional domains. */
   readonly domains?: readonly string[] | undefined;
+  /** A new ledger names the participants after their companies. By default, it names them after their keys. */
+  readonly hasCompanyNames?: boolean;
 }
 
 const FOLLOWER = "follower";
@@ -212,7 +215,9 @@ function isDevnet(value: unknown): value is Devnet {
 
 interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
   readonly people: readonly {
+    /** The name of the key. */
     readonly name: string;
+    readonly profile: Profile;
     readonly roles: readonly Role[];
     readonly secret: SecretKey;
   }[];
@@ -224,14 +229,14 @@ type GenesisTerms = Omit<DraftPlan, "secret" | "time">;
 
 /** Saves a participant's keys, and signs its request as `touchmark node setup request` would. */
 async function requestOf(
-  { name, roles, secret }: ChainPlan["people"][number],
+  { name, profile, roles, secret }: ChainPlan["people"][number],
   { directory, portBase, operators }: ChainPlan,
   terms: GenesisTerms,
 ): Promise<Json> {
   await writePlain(join(directory, "keys", name), secret);
   const currenciesAs = (role: Role) => (roles.includes(role) ? terms.currencies.map((it) => it.code) : []);
   const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
-  const details = { network: terms.name, name, country: "DE", legalId: `devnet ${name}`, roles, ...offices };
+  const details = { network: terms.name, ...profile, legalId: `devnet ${name}`, roles, ...offices };
   const [account, index] = [nativeSignerOf(secret), operators.indexOf(name)];
   if (index < 0) return signFounderRequest(details, { account });
   const [path, validator, encryption] = [
@@ -278,9 +283,10 @@ export async function createChain(
   const network = { directory, portBase, access, keys };
   for (const index of keys.keys()) initialise(network, index);
 
+  const keyNames = new Map<string | undefined, string>(people.map((it) => [it.profile.name, it.name]));
   const accounts = Object.fromEntries(
     genesis.accounts.map(({ id, record }) => [
-      record.status === "FUND" ? "fund" : `${record.name}`,
+      record.status === "FUND" ? "fund" : must(keyNames.get(record.name), "the founder's key"),
       idToText("acct", id),
     ]),
   );

@@ -3,6 +3,8 @@
 export { FACTORY_ALLOWANCE } from "@touchmark/tasks/internal/governance";
 export { Actors } from "./actors.ts";
 export { DevnetChannel } from "./channel.ts";
+export { partiesPath } from "./companies.ts";
+export { hasCatalogue } from "./demos/catalogue.ts";
 export type { Demo, DemoOutput } from "./demos/demo.ts";
 export { runManufacturingDemo } from "./demos/manufacturing.ts";
 export { equipMaker, makeStock, publishProduct } from "./demos/products.ts";

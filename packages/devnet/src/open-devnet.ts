@@ -5,6 +5,7 @@ import { genesisDomains, genesisParameter, InputError } from "@touchmark/client"
 import { newKey } from "@touchmark/client/keys";
 import { listenHostOf, type NodeHost, peerAddressOf } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
+import { profileOf } from "./companies.ts";
 import {
   CURRENCY,
   CURRENCY_DECIMALS,
@@ -91,9 +92,9 @@ export async function createDevnet(
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "members" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
-    ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
-    ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
-  ];
+    ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles })),
+    ...operators.map((name) => ({ name, roles: [] })),
+  ].map((it) => ({ ...it, profile: profileOf(it.name, plan.hasCompanyNames === true), secret: newKey() }));
   return await createChain(
     initialise,
     { directory, portBase, access, people, operators },

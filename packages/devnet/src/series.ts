@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { isOnlyUnsealed, NodePassportSource, readPassport } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
-import { type Id, idToText, must, Quantity } from "@touchmark/core";
+import { type Amount, type Id, idToText, must, Quantity } from "@touchmark/core";
 import { parseToken } from "@touchmark/state";
 import { acceptAnyTerms, type Input, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { importParts } from "@touchmark/tasks/imports";
@@ -31,8 +31,8 @@ export function connectCompanies(optionsOf: (company: keyof Companies) => TaskCl
   return { supplier: connect("supplier"), maker: connect("maker"), buyer: connect("buyer") };
 }
 
-/** A part number, batch number or reference that no other run uses. */
-function uniqueName(prefix: string): string {
+/** A part number, batch number or reference that no other run uses. The processes of a load test share no counter. */
+function randomNumber(prefix: string): string {
   return `${prefix}-${randomBytes(NAME_BYTES).toString("hex").toUpperCase()}`;
 }
 
@@ -42,30 +42,48 @@ export interface Supply {
   readonly purchase: Id<"pord">;
 }
 
-interface SupplyTerms {
+interface PartTerms {
+  readonly number: string;
   readonly name: string;
+  /** Each piece is made from one piece of this part. */
+  readonly madeFrom?: Id<"vers"> | undefined;
+}
+
+/** Registers the seller's part, and shares it with the customer. */
+export async function offerPart(
+  seller: TaskClient,
+  customer: Id<"acct">,
+  { number, name, madeFrom }: PartTerms,
+): Promise<Id<"vers">> {
+  const { part } = await createPart(seller, { number, name });
+  await Promise.all([
+    sharePart(seller, { parts: [part], with: customer }),
+    madeFrom && setBill(seller, { part, lines: [`${idToText("vers", madeFrom)}=1`] }),
+  ]);
+  return part;
+}
+
+interface SupplyTerms {
+  readonly version: Id<"vers">;
   readonly currency: string;
   /** The ordered pieces. */
   readonly quantity: number;
-  /** Each piece is made from one piece of this supply. */
-  readonly madeFrom?: Supply;
+  /** For one piece. */
+  readonly price?: Amount;
+  readonly reference?: string;
 }
 
-/** Registers the seller's part and orders it. The order is paid outside the ledger. */
+/** Places and confirms an order, which is paid outside the ledger. */
 export async function agreeSupply(
   seller: TaskClient,
   customer: TaskClient,
-  { name, currency, quantity, madeFrom }: SupplyTerms,
+  { version, currency, quantity, price, reference = randomNumber("PO") }: SupplyTerms,
 ): Promise<Supply> {
-  const { part: version } = await createPart(seller, { number: uniqueName("PART"), name });
-  await Promise.all([
-    sharePart(seller, { parts: [version], with: await customer.me() }),
-    madeFrom && setBill(seller, { part: version, lines: [`${idToText("vers", madeFrom.version)}=1`] }),
-  ]);
+  const unitPrice = price === undefined ? undefined : { amount: price, per: 1 };
   const { purchase } = await createPurchase(customer, {
-    reference: uniqueName("PO"),
+    reference,
     supplier: await seller.me(),
-    lines: [{ version, quantity: Quantity.of(quantity) }],
+    lines: [{ version, quantity: Quantity.of(quantity), price: unitPrice }],
     currency,
   });
   await confirmPurchase(seller, { purchase });
@@ -76,14 +94,14 @@ interface BatchTerms {
   readonly pieces: number;
   readonly from?: Id<"lot">;
   readonly isSerialised?: boolean;
+  readonly number?: string;
 }
 
 export async function makeBatch(
   maker: TaskClient,
   { version }: Supply,
-  { pieces, from, isSerialised }: BatchTerms,
+  { pieces, from, isSerialised, number = randomNumber("B") }: BatchTerms,
 ): Promise<Id<"lot">> {
-  const number = uniqueName("B");
   const serial = (at: number) => `${number}-${String(at).padStart(SERIAL_DIGITS, "0")}`;
   const { lot } = await createBatch(maker, {
     part: version,
@@ -99,9 +117,10 @@ export async function despatchLot(
   seller: TaskClient,
   { purchase }: Supply,
   lot: Id<"lot">,
-  options?: Omit<Input<typeof despatchShipment.input>, "reference">,
+  options?: Partial<Input<typeof despatchShipment.input>>,
 ) {
-  const input = { reference: uniqueName("DN"), purchase, lots: [{ id: lot }], ...options };
+  const reference = options?.reference ?? randomNumber("DN");
+  const input = { purchase, lots: [{ id: lot }], ...options, reference };
   const { id, ssccs } = await despatchShipment(seller, input);
   return { id: must(id, "the member's shipment"), ssccs };
 }
@@ -138,11 +157,21 @@ export async function setUpLine(
   { batches, currency }: { readonly batches: number; readonly currency: string },
 ): Promise<ProductionLine> {
   const quantity = batches * shape.pieces;
-  const blanks = await agreeSupply(supplier, maker, { name: "Steel blank", currency, quantity });
+  const blank = await offerPart(supplier, await maker.me(), {
+    number: randomNumber("BLANK"),
+    name: "Steel blank",
+  });
+  const blanks = await agreeSupply(supplier, maker, { version: blank, currency, quantity });
   const rawBatch = await makeBatch(supplier, blanks, { pieces: quantity });
   const { id: shipment } = await despatchLot(supplier, blanks, rawBatch);
   const rawStock = await receiveLot(maker, { shipment });
-  const pins = await agreeSupply(maker, buyer, { name: "Pin", currency, quantity, madeFrom: blanks });
+
+  const pin = await offerPart(maker, await buyer.me(), {
+    number: randomNumber("PIN"),
+    name: "Pin",
+    madeFrom: blank,
+  });
+  const pins = await agreeSupply(maker, buyer, { version: pin, currency, quantity });
   return { ...shape, pins, rawBatch, rawStock };
 }
 

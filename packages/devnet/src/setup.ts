@@ -1,4 +1,4 @@
-/** Gives a new devnet's participants their money, message keys, machines, material and seals. */
+/** Gives a new devnet's participants their addresses, money, message keys, machines, material and seals. */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +7,7 @@ import { Amount } from "@touchmark/core";
 import { setUpMessages } from "@touchmark/tasks/messages";
 import { createSeals } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
+import { writePartiesFile } from "./companies.ts";
 import {
   addGauge,
   addPrinter,
@@ -26,6 +27,8 @@ const STARTING_BALANCE = Amount.of(1_000_000);
 const BLANK_SEALS = 24;
 
 export async function setUp(actors: Actors): Promise<void> {
+  writePartiesFile(actors.devnet.directory, actors.devnet.accounts);
+
   const done = join(actors.devnet.directory, DONE_FILE);
   if (existsSync(done)) return;
   await Promise.all([

@@ -1,11 +1,21 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { channelsDirectory } from "@touchmark/client/native";
+import { parseParties } from "@touchmark/standards";
 import { expect, onTestFinished, test } from "vitest";
 import { claimPorts } from "../../../test/support/ports.ts";
 import { Actors } from "../src/actors.ts";
 import { DevnetChannel } from "../src/channel.ts";
+import { partiesPath, writePartiesFile } from "../src/companies.ts";
 import { openDevnet } from "../src/open-devnet.ts";
 
 const HOST = { env: {}, nodeBinary: "absent", interrupted: new AbortController().signal };
@@ -38,4 +48,20 @@ test("a channel that is stopped while it starts launches no node", async () => {
   const channel = new DevnetChannel(HOST, new Actors(main, HOST.interrupted));
   await Promise.all([expect(channel.start()).rejects.toThrow("aborted"), channel.stop()]);
   expect(existsSync(join(supply.directory, "logs/node-0.log"))).toBe(false);
+});
+
+test("a demo's genesis has the companies' names and countries, and only the parties file has their addresses", async () => {
+  const directory = newDirectory();
+  const plan = { directory, validators: 1, portBase: undefined, access: undefined, hasCompanyNames: true };
+  const { accounts } = await openDevnet(HOST, plan, () => undefined);
+  writePartiesFile(directory, accounts);
+
+  const moe = { name: "Moe Hartley Additive Ltd", country: "GB" };
+  const genesis = readFileSync(join(directory, "genesis.json"), "utf8");
+  expect(JSON.parse(genesis).participants).toContainEqual(expect.objectContaining(moe));
+  expect(genesis).not.toContain("Crucible Yard");
+
+  const { byKey } = parseParties("parties.yaml", readFileSync(partiesPath(directory), "utf8"));
+  expect(byKey.get(accounts["moe"] ?? "")).toMatchObject({ ...moe, street: "15 Crucible Yard" });
+  expect(byKey.has("moe")).toBe(false);
 });

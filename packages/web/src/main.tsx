@@ -12,6 +12,7 @@ import { loadNetwork } from "./network/network.ts";
 import { watchLedger } from "./network/updates.ts";
 import { App } from "./shell/app.tsx";
 import { keepLinksInChannel } from "./shell/channel-location.tsx";
+import { waitForDevnet } from "./shell/devnet-startup.tsx";
 import { watchDomains } from "./shell/watch-domains.ts";
 import { ErrorNotice } from "./ui/states.tsx";
 import { applyTheme } from "./ui/theme.tsx";
@@ -20,6 +21,7 @@ async function start(root: Element): Promise<void> {
   try {
     applyTheme();
     await loadNetwork();
+    await waitForDevnet(root);
     registerDomains(DOMAINS);
     watchSavedChannels();
     // The main chain's pages must work while the devnet's channel is still starting.

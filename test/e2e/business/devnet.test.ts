@@ -71,6 +71,8 @@ describe("a new devnet", () => {
   test("L-39 lists its participants, has fast periods and needs no flags in another terminal", async () => {
     expect(devnet.output()).toMatch(/^ {2}mia +maker/m);
     expect(devnet.output()).not.toContain("export");
+    expect(devnet.output(), "this demo leaves the shop empty").toContain("Open the web app:");
+    expect((await inNewTerminal("participant show moe --as cy")).out).toContain("Moe Hartley Additive Ltd");
     expect(await statusOf()).toMatchObject({ fastPeriods: true });
     expect(await inNewTerminal("devnet --validators 1 --exit")).toMatchObject({ code: EXIT.usage });
   });

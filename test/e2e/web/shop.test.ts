@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { serviceUrl } from "@touchmark/devnet";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { readAddress, readPartDetails } from "@touchmark/tasks/internal/messages";
@@ -6,7 +7,15 @@ import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { sampleSize } from "../../support/sample-size.ts";
-import { actAs, goTo, openBrowser, recordRequests, settled, visit } from "./support/browser.ts";
+import {
+  actAs,
+  alterResponses,
+  goTo,
+  openBrowser,
+  recordRequests,
+  settled,
+  visit,
+} from "./support/browser.ts";
 import { button, fill, upload } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
@@ -108,4 +117,19 @@ test("the picture shows the chosen colour, and signing out deletes the checkout"
   await page.getByText("You have nothing to check out").waitFor();
   await page.reload();
   await page.getByText("You have nothing to check out").waitFor();
+});
+
+test("a devnet's shop stays closed while the devnet starts, and then opens without a reload", async () => {
+  const page = await visit("/");
+  let isReady = false;
+  await alterResponses(page, `${serviceUrl((await webDevnet()).actors.devnet)}/status*`, (body) =>
+    JSON.stringify({ ...JSON.parse(body), isReady }),
+  );
+  await page.reload();
+  await page.getByText("The test network is still starting").waitFor();
+  const product = page.getByRole("link", { name: "Faceted planter" });
+  expect(await product.count()).toBe(0);
+
+  isReady = true;
+  await product.waitFor();
 });

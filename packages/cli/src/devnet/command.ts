@@ -179,6 +179,7 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
+    hasCompanyNames: demo !== undefined,
   };
   const existing = findDevnet(plan);
   if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped")

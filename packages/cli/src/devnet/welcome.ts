@@ -6,9 +6,11 @@ import {
   apiUrl,
   type Devnet,
   foundingDomains,
+  hasCatalogue,
   listedParticipants,
   type MakerServer,
   mailViewerUrl,
+  partiesPath,
   testBankUrl,
   webUrl,
 } from "@touchmark/devnet";
@@ -56,6 +58,7 @@ export function printWelcome(
   { selection, unit, maker, hasServers }: Welcome,
 ): void {
   const url = webUrl(devnet, 0);
+  const hasShop = foundingDomains(devnet.directory).includes("shop") && hasCatalogue(devnet);
   // A checkout has no `touchmark` on the PATH.
   const prefix = io.env["npm_package_name"] === "touchmark" ? "npx -y pnpm " : "";
   const commands = [
@@ -65,7 +68,7 @@ export function printWelcome(
   ];
   out.note(
     "",
-    `Open the ${foundingDomains(devnet.directory).includes("shop") ? "shop" : "web app"}: ${url}/`,
+    `Open the ${hasShop ? "shop" : "web app"}: ${url}/`,
     "",
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,
@@ -75,6 +78,7 @@ export function printWelcome(
     ...(maker === undefined
       ? []
       : [`  Mia's API    ${maker.url}/v1/openapi.json`, `  API key      ${maker.apiKey}`]),
+    `  Addresses    ${partiesPath(devnet.directory)}`,
     ...(unit === undefined ? [] : [`  Demo report  ${demoReportPath(devnet)}`]),
     "",
     "In another terminal, try:",

@@ -8,7 +8,7 @@ import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { createDesign } from "@touchmark/tasks/designs";
 import { createOffer } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
-import { CURRENCY } from "../devnet-home.ts";
+import { CURRENCY, type Devnet } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";
 import { modelFiles } from "./models.ts";
@@ -21,12 +21,15 @@ const MAKERS = [
   { name: "max", leadTime: Duration.of(9n * DAY) },
 ] as const;
 
+export function hasCatalogue({ directory }: Devnet): boolean {
+  return existsSync(join(directory, DONE_FILE));
+}
+
 /** An interrupted call resumes. A finished one is not repeated, because the user may have changed the designs. */
 export async function publishCatalogue(actors: Actors): Promise<void> {
-  const done = join(actors.devnet.directory, DONE_FILE);
-  if (existsSync(done)) return;
+  if (hasCatalogue(actors.devnet)) return;
   await Promise.all(CATALOGUE.map((it) => publishWithRemixes(actors, it, [])));
-  writeDurably(done, "");
+  writeDurably(join(actors.devnet.directory, DONE_FILE), "");
 }
 
 async function publishWithRemixes(

@@ -31,7 +31,7 @@ import { modelFiles } from "./models.ts";
 import { type Solid, tube } from "./solids.ts";
 
 /** The setup has already registered the printers of Mia and Max in these regions. */
-const REGIONS = { mia: "DE-BY", max: "NL", otto: "DE-BY", moe: "DE-BW" } as const;
+const REGIONS = { mia: "DE-BY", max: "NL", otto: "DE-BY", moe: "GB-SHF" } as const;
 export type MakerName = keyof typeof REGIONS;
 
 /** Passes the default tolerance of a product. */

@@ -2,8 +2,8 @@
 import { op } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
-import { parseMeasurement, shortId } from "@touchmark/client/text";
-import { type Id, idToText, must, toId } from "@touchmark/core";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, type Id, idToText, must, toId } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, purchaseOrders, shipments } from "@touchmark/state";
 import { releaseLot } from "@touchmark/tasks/production";
 import {
@@ -12,13 +12,16 @@ import {
   receiveShipment,
   reportBreach,
 } from "@touchmark/tasks/purchasing";
+import type { Actors } from "../actors.ts";
 import { type Demo, expectEqual, expectRefusal, sendUnchecked } from "../demos/demo.ts";
+import { nextNumber } from "../demos/numbers.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
 import {
   agreeSupply,
   despatchLot,
   makeBatch,
+  offerPart,
   passportResult,
   randomPiece,
   recallAndWatch,
@@ -30,11 +33,42 @@ const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];
 const DEGREE = 10 ** LOGGER_DECIMALS;
 const COLD_CHAIN = { measure: "temperature C", min: 2 * DEGREE, max: 8 * DEGREE };
 
+/** Each company buys from the one before it. Prices are in cents. */
+const TIERS = {
+  resin: { seller: "sue", buyer: "max", number: "ER-210", name: "Epoxy resin, 25 g sachet", price: 85 },
+  adhesive: { seller: "max", buyer: "mia", number: "PA-50", name: "Potting adhesive, 50 ml", price: 340 },
+  sensor: { seller: "mia", buyer: "cy", number: "TS-100", name: "Pt100 temperature sensor", price: 1_890 },
+} as const;
+
+/** A repeated demo orders the same part again. */
+async function orderTier(actors: Actors, tier: keyof typeof TIERS, madeFrom?: Supply): Promise<Supply> {
+  const { seller, buyer, number, name, price } = TIERS[tier];
+  const part = { number, name, madeFrom: madeFrom?.version };
+  const version = await offerPart(await actors.once(seller, `part ${number}`), actors.account(buyer), part);
+
+  return await agreeSupply(await actors.as(seller), await actors.as(buyer), {
+    version,
+    reference: nextNumber(actors, "PO"),
+    currency: CURRENCY,
+    quantity: ORDERED,
+    price: Amount.of(price),
+  });
+}
+
+/** Returns the buyer's lot. */
+async function deliverBatch(actors: Actors, tier: keyof typeof TIERS, supply: Supply, batch: Id<"lot">) {
+  const { seller, buyer } = TIERS[tier];
+  const reference = nextNumber(actors, "DN");
+  const { id: shipment } = await despatchLot(await actors.as(seller), supply, batch, { reference });
+  return await receiveLot(await actors.as(buyer), { shipment });
+}
+
 async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): Promise<void> {
   const { actors, out } = demo;
   const [max, mia, carl] = await Promise.all([actors.as("max"), actors.as("mia"), actors.as("carl")]);
   const logger = nativeSignerOf(newKey());
   const { id: shipment } = await despatchLot(max, adhesive, batch, {
+    reference: nextNumber(actors, "DN"),
     logger: logger.publicKey,
     limits: [COLD_CHAIN],
   });
@@ -49,7 +83,7 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   const lot = toId("lot", goods.id);
   await releaseLot(max, { lot });
   const resale = await despatchShipment(max, {
-    reference: `Resale of ${shortId("lot", lot)}`,
+    reference: nextNumber(actors, "DN"),
     lots: [{ id: lot }],
     to: actors.account("cy"),
     acknowledgeWarnings: true,
@@ -70,9 +104,11 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
 /** Returns Cy's lot. */
 async function deliverInPart({ actors, out }: Demo, sensors: Supply, from: Id<"lot">): Promise<Id<"lot">> {
   const [mia, cy] = await Promise.all([actors.as("mia"), actors.as("cy")]);
-  const batch = await makeBatch(mia, sensors, { pieces: MADE, from, isSerialised: true });
+  const number = nextNumber(actors, "B");
+  const batch = await makeBatch(mia, sensors, { number, pieces: MADE, from, isSerialised: true });
   const packing = { perPallet: parseMeasurement(`${PER_PALLET}`), prefix: PREFIXES.mia };
-  const { id: shipment, ssccs } = await despatchLot(mia, sensors, batch, packing);
+  const reference = nextNumber(actors, "DN");
+  const { id: shipment, ssccs } = await despatchLot(mia, sensors, batch, { ...packing, reference });
   out.note("", `Mia makes ${MADE} serialised sensors, and ships them on ${ssccs.length} pallets.`);
   const lot = await receiveLot(cy, { shipment, scans: ssccs.slice(1) });
   const { status, lines } = await cy.require(purchaseOrders, sensors.purchase);
@@ -87,25 +123,19 @@ async function deliverInPart({ actors, out }: Demo, sensors: Supply, from: Id<"l
 export async function runSeriesDemo(demo: Demo): Promise<void> {
   const { actors, out } = demo;
   const [sue, max] = await Promise.all([actors.as("sue"), actors.as("max")]);
-  const [mia, cy, bob] = await Promise.all([actors.as("mia"), actors.as("cy"), actors.as("bob")]);
+  const [cy, bob] = await Promise.all([actors.as("cy"), actors.as("bob")]);
   out.note("", "== Series production ==", "");
-  const terms = { currency: CURRENCY, quantity: ORDERED };
-  const resin = await agreeSupply(sue, max, { ...terms, name: "Resin sachet" });
-  const adhesive = await agreeSupply(max, mia, { ...terms, name: "Adhesive cartridge", madeFrom: resin });
-  const sensors = await agreeSupply(mia, cy, { ...terms, name: "Sensor", madeFrom: adhesive });
+  const resin = await orderTier(actors, "resin");
+  const adhesive = await orderTier(actors, "adhesive", resin);
+  const sensors = await orderTier(actors, "sensor", adhesive);
   out.note(`Cy orders ${ORDERED} sensors from Mia. Mia buys adhesive from Max, and Max buys resin from Sue.`);
 
-  const resinBatch = await makeBatch(sue, resin, { pieces: ORDERED });
-  const resinStock = await receiveLot(max, { shipment: (await despatchLot(sue, resin, resinBatch)).id });
-  await breakColdChain(
-    demo,
-    adhesive,
-    await makeBatch(max, adhesive, { pieces: ORDERED - MADE, from: resinStock }),
-  );
-  const replacement = await makeBatch(max, adhesive, { pieces: MADE, from: resinStock });
-  const adhesiveStock = await receiveLot(mia, {
-    shipment: (await despatchLot(max, adhesive, replacement)).id,
-  });
+  const resinBatch = await makeBatch(sue, resin, { number: nextNumber(actors, "B"), pieces: ORDERED });
+  const resinStock = await deliverBatch(actors, "resin", resin, resinBatch);
+  const makeAdhesive = (pieces: number) =>
+    makeBatch(max, adhesive, { number: nextNumber(actors, "B"), pieces, from: resinStock });
+  await breakColdChain(demo, adhesive, await makeAdhesive(ORDERED - MADE));
+  const adhesiveStock = await deliverBatch(actors, "adhesive", adhesive, await makeAdhesive(MADE));
   out.note("Max sends Mia another batch.");
   const lot = await deliverInPart(demo, sensors, adhesiveStock);
 

@@ -74,8 +74,9 @@ async function publishDesigns(actors: Actors) {
 type Designs = Awaited<ReturnType<typeof publishDesigns>>;
 
 /** It names the designs, so that the agents leave the devnet's other RFQs and orders alone. */
-function policyText(maker: Maker, { all, biddingMs }: Designs): string {
+function policyText({ actors }: Demo, maker: Maker, { all, biddingMs }: Designs): string {
   const { perUnit, pla } = RATES[maker];
+  const suppliers = MAKERS.filter((it) => it !== maker).map((it) => idToText("acct", actors.account(it)));
   return `
 currency: ${CURRENCY}
 machines: [${maker}-printer]
@@ -83,7 +84,7 @@ simulate: true
 lead-time: 1d
 designs: [${all.map((it) => idToText("vers", it)).join(", ")}]
 pricing: { per-unit: ${perUnit}, margin: 20%, materials: { PLA: ${pla}/kg, bearing-608: 0.40/pcs } }
-sourcing: { suppliers: [${MAKERS.filter((it) => it !== maker).join(", ")}], premium: 50%, bidding: ${biddingMs}ms, delivery: 3d }
+sourcing: { suppliers: [${suppliers.join(", ")}], premium: 50%, bidding: ${biddingMs}ms, delivery: 3d }
 limits: { per-order: 90.00, per-day: 150.00, open-orders: 3 }`;
 }
 
@@ -116,7 +117,7 @@ async function trade(demo: Demo, designs: Designs): Promise<Id<"ordr">> {
     MAKERS.map(async (maker, node) => ({
       maker,
       client: await demo.actors.as(maker, node),
-      policy: policyText(maker, designs),
+      policy: policyText(demo, maker, designs),
     })),
   );
   return await withAgents(demo, agents, (events) =>

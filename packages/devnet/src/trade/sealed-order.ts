@@ -34,7 +34,8 @@ const PART = "PETG-BLACK";
 const CENTS = { royalty: 150, material: 60, inspection: 100, perDay: 10_000 } as const;
 const WAIT_MS_MAX = 300_000;
 
-function policyText(maker: string, version: Id<"vers">): string {
+function policyText({ actors }: Demo, maker: string, version: Id<"vers">): string {
+  const idOf = (name: string) => idToText("acct", actors.account(name));
   return `
 currency: ${CURRENCY}
 machines: [${maker}-printer]
@@ -42,8 +43,8 @@ simulate: true
 lead-time: 12h
 designs: [${idToText("vers", version)}]
 pricing: { per-unit: 1.00, margin: 20%, materials: { PETG: 30.00/kg }, services: { oven: 0.30, seal: 0.50 } }
-purchasing: { materials: { black PETG: sue/${PART} }, delivery: 1d }
-inspection: { laboratory: ivo, fee: 1.00, lead-time: 12h }
+purchasing: { materials: { black PETG: ${idOf("sue")}/${PART} }, delivery: 1d }
+inspection: { laboratory: ${idOf("ivo")}, fee: 1.00, lead-time: 12h }
 limits: { per-order: 20.00, per-day: 100.00, open-orders: 3 }`;
 }
 
@@ -174,7 +175,7 @@ export async function runSealedOrder(demo: Demo): Promise<void> {
   out.note(
     `  cy    Orders one in black PETG in the shop, where ${maker} is cheapest at ${formatCents(price.total)}`,
   );
-  const agent = { maker, client, policy: policyText(maker, version) };
+  const agent = { maker, client, policy: policyText(demo, maker, version) };
   await checkPassport(
     demo,
     await withAgents(demo, [agent], (events) => playPeople(demo, maker, order, events)),
