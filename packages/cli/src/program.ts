@@ -5,6 +5,7 @@ import { checkDomains } from "./domain-check.ts";
 import { domainsOfChain, domainsOfNetwork, type KnownDomains } from "./known-domains.ts";
 import { rootCommand, withGlobalFlags, withOverview } from "./root-command.ts";
 import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
+import { laterVersionWarning } from "./session/later-version.ts";
 import { choosePrevious } from "./session/launcher.ts";
 import { loadSessionModules } from "./session/modules.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./session/session.ts";
@@ -131,7 +132,9 @@ export async function runCommand(args: readonly string[], host: Io): Promise<num
   const { words = [], options = {} } = parseGlobalFlags(args) ?? {};
   const channel = channelOf(words.join(" "), options, host);
   const io = await choosePrevious(host, args, { words, options: { ...options, channel } });
-  return await runHere(io.args, io);
+
+  const onLaterVersion = laterVersionWarning(io, options.json === true);
+  return await runHere(io.args, { ...io, onLaterVersion });
 }
 
 async function runHere(argv: readonly string[], io: Io): Promise<number> {

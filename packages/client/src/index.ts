@@ -35,10 +35,10 @@ export { Api, type ApiOptions, type Credentials, type ListingOptions, type Wait 
 export type { FetchResponse, TokenNeed, TokenSource } from "./http/authorizer.ts";
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./http/backoff.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
-export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
+export { type CallOptions, type Fetch, type LaterVersion, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
-export type { UpgradePauseOptions } from "./http/upgrade-pause.ts";
+export { UPGRADE_PAUSE_MS_MAX, type UpgradePauseOptions } from "./http/upgrade-pause.ts";
 export * from "./seals/seals.ts";
 export * from "./seals/software-chip.ts";
 export * from "./seals/taps/protocol.ts";

@@ -74,3 +74,21 @@ test("N-378 an unknown event ends the feed once every node runs a later version"
   await expect(feed.next()).rejects.toMatchObject({ code: "CLIENT_OUTDATED" });
   expect(respond).toHaveBeenCalledTimes(2);
 });
+
+test("N-378 the listener gets only the first report of a later version, and the requests succeed", async () => {
+  const reported = [0, -1, 1, 0, 2].map((ahead) => LEDGER_VERSION + ahead);
+  const remaining = [...reported];
+  const fetch = () => {
+    const headers = { [LEDGER_VERSION_HEADER]: `${remaining.shift()}` };
+    return Promise.resolve(Response.json(statusJson(5n), { headers }));
+  };
+  const onLaterVersion = vi.fn();
+  const api = new Api({ url: "http://node", fetch, onLaterVersion });
+
+  for (const version of reported) {
+    await api.status();
+    expect(api.isAhead).toBe(version > LEDGER_VERSION);
+  }
+
+  expect(onLaterVersion.mock.calls).toEqual([[{ url: "http://node", version: LEDGER_VERSION + 1 }]]);
+});

@@ -78,6 +78,18 @@ test.each<Case>([
   ["a new choice", "event x 1", choice(["A"]), choice(["A", "B"])],
   ["a new kind", "event x 1", KINDS, variant({ c: [3, {}], a: [1, { n }], b: [2, {}] })],
   ["a second format", "record x 1", PAIR, SECOND],
+  [
+    "a required field before a trailing one, in a second format",
+    "record x 1",
+    EXTENDED,
+    migrated(EXTENDED, tuple({ a: n, b: n, d: n, c: trailing(n) }), (old) => ({ ...old, d: 1 })),
+  ],
+  [
+    "a second trailing field",
+    "operation x 1",
+    EXTENDED,
+    tuple({ a: n, b: n, c: trailing(n), d: trailing(n) }),
+  ],
   ["a third format", "record x 1", SECOND, migrated(SECOND, PAIR, (a) => ({ a, b: a }))],
 ])("L-1026 %s is allowed", (...it) => {
   expect(changesOf(it)).toEqual([]);
@@ -85,6 +97,12 @@ test.each<Case>([
 
 test.each<Case>([
   ["a required field", "operation x 1", PAIR, tuple({ a: n, b: n, c: n })],
+  [
+    "a required field before a trailing one",
+    "record x 1",
+    EXTENDED,
+    tuple({ a: n, b: n, d: n, c: trailing(n) }),
+  ],
   ["an optional field that is not trailing", "operation x 1", PAIR, tuple({ a: n, b: n, c: optional(n) })],
   ["a removed trailing field", "operation x 1", EXTENDED, PAIR],
   ["a trailing field that became optional", "event x 1", EXTENDED, tuple({ a: n, b: n, c: optional(n) })],

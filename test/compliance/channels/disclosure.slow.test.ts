@@ -398,6 +398,7 @@ describe("a dishonest member", () => {
     expect(reportOf(await withCurrentStatus(source, saved))).toMatchObject({
       result: "unverified",
       reasons: [expect.stringContaining("too old")],
+      isClientOutdated: true,
     });
     await expect(readDisclosure(source, saved.id)).rejects.toMatchObject({ code: "CLIENT_OUTDATED" });
   });

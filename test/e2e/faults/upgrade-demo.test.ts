@@ -83,6 +83,8 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
   expect(await touchmark(`order receive ${open} --as cy`)).toContain("SETTLED");
   // A client of the earlier version names the fix, and reports no forgery.
   expect(await devnet.failure(`order show ${open} --as cy`)).toMatch(/too old|upgrade/i);
+  const outdated = await devnet.failure(`unit verify ${genuine} --as cy`);
+  expect(outdated).toMatch(/^Warning: .* reports ledger version .*NOT_GENUINE.*Install the current release/s);
   expect(node.log()).not.toContain('"level":"error"');
 
   // N-371: the first release of the version after that crashes at its activation, and a corrected one replaces it.

@@ -95,8 +95,12 @@ export function printDisclosure({ out, isJson }: Session, disclosure: VerifiedDi
 }
 
 /** Gives the command a non-zero exit code unless the channel's members vouch for a sound record. */
-export function requireVouched({ result, vouchers }: DisclosureReport): void {
+export function requireVouched({ result, vouchers, isClientOutdated }: DisclosureReport): void {
   if (result === "vouched") return;
-  const advice = `Do not rely on this record. Contact the channel's members: ${vouchers}.`;
+
+  const needsUpgrade = result === "unverified" && isClientOutdated;
+  const advice = needsUpgrade
+    ? "Install the current release of Touchmark, and repeat the command before you rely on this record."
+    : `Do not rely on this record. Contact the channel's members: ${vouchers}.`;
   throw new CliError("NOT_GENUINE", EXIT.notGenuine, `the result is "${result}"`, advice);
 }

@@ -42,7 +42,8 @@ export interface CustomPlan extends CustomAccess {
 
 function accountOf(access: TaskAccess, party: Party, signal: AbortSignal): Account {
   const { name, id, key } = party;
-  const [apis, builder] = [apisOf(access.nodes, party), builderOf(access.nodes, key)];
+  const apis = apisOf(access.nodes, party);
+  const builder = builderOf(access.nodes, key, apis);
   let turn = 0;
   return {
     name,

@@ -2,18 +2,21 @@
  * The manufacturing workload. The steps of an order depend on each other, so many orders are open at once.
  * Each request is the next step of an order that is not waiting for a response, or starts a new order.
  */
-import {
-  type Api,
-  refusalTitle,
-  type SignedTransaction,
-  systemTimer,
-  type TransactionBuilder,
-} from "@touchmark/client";
+import { type Api, refusalTitle, type SignedTransaction, systemTimer } from "@touchmark/client";
 import { type Height, must, type SecretKey } from "@touchmark/core";
 import { type Request, type RequestResult, resultOfError } from "./load-run.ts";
 import { type ManufacturingPlan, setupError } from "./manufacturing-setup.ts";
 import { type Choose, newOrderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
-import { afterCleanUpTime, allEnded, apisOf, builderOf, chooseIndex, itemAt, submit } from "./workload.ts";
+import {
+  afterCleanUpTime,
+  allEnded,
+  apisOf,
+  type Builder,
+  builderOf,
+  chooseIndex,
+  itemAt,
+  submit,
+} from "./workload.ts";
 import type { Workload } from "./workload-api.ts";
 
 /** A chip's challenge must cite a block that is at most `proofAge` old, which is at least a minute. */
@@ -59,7 +62,7 @@ export class Manufacturing implements Workload {
   private readonly plan: ManufacturingPlan;
   private readonly signal: AbortSignal;
   private readonly apis: readonly Api[];
-  private readonly builders = new Map<SecretKey, TransactionBuilder>();
+  private readonly builders = new Map<SecretKey, Builder>();
   /**
    * The orders that can take their next step, oldest first. A stall starts many orders at once. Serving them in
    * turn would keep them at the same step, and the mix of actions would come in waves.
@@ -175,8 +178,8 @@ export class Manufacturing implements Workload {
     return this.block.value;
   }
 
-  private builderOf(key: SecretKey): TransactionBuilder {
-    const builder = this.builders.get(key) ?? builderOf(this.plan.nodes, key);
+  private builderOf(key: SecretKey): Builder {
+    const builder = this.builders.get(key) ?? builderOf(this.plan.nodes, key, this.apis);
     this.builders.set(key, builder);
     return builder;
   }

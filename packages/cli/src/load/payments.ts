@@ -1,5 +1,5 @@
 /** The payments workload. The *mix* says how often each action is sent. */
-import { type Api, ApiError, op, type TransactionBuilder } from "@touchmark/client";
+import { type Api, ApiError, op } from "@touchmark/client";
 import { Amount, MINUTE } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -7,6 +7,7 @@ import { quotaAdviceOf } from "./bottleneck.ts";
 import type { Request, RequestResult } from "./load-run.ts";
 import {
   apisOf,
+  type Builder,
   builderOf,
   chooseIndex,
   fromNow,
@@ -66,14 +67,14 @@ export class Payments implements Workload {
   private readonly plan: PaymentsPlan;
   private readonly signal: AbortSignal;
   private readonly apis: readonly Api[];
-  private readonly builders: readonly TransactionBuilder[];
+  private readonly builders: readonly Builder[];
 
   /** `signal` aborts the requests in flight. */
   constructor(plan: PaymentsPlan, signal: AbortSignal) {
     this.plan = plan;
     this.signal = signal;
     this.apis = apisOf(plan.nodes, itemAt(plan.parties, 0));
-    this.builders = plan.parties.map(({ key }) => builderOf(plan.nodes, key));
+    this.builders = plan.parties.map(({ key }) => builderOf(plan.nodes, key, this.apis));
   }
 
   request(seq: number): Request {

@@ -222,7 +222,9 @@ export async function prepareWorkload(
   workload: Settings["workload"],
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
-  const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
+  const upgradeDueAt = session.api.upgradePause.dueAt;
+  const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs, upgradeDueAt };
+
   if (workload.kind === "custom") {
     const { path } = workload;
     const parties = await partiesOf(session, await keysOfFile(path));

@@ -1,8 +1,16 @@
 /** What all workloads share. A workload's plan is plain data, so that it can be sent to another process. */
-import { Api, InputError, type SignedTransaction, TransactionBuilder } from "@touchmark/client";
+import {
+  Api,
+  ClientError,
+  DEFAULT_VALIDITY,
+  InputError,
+  type SignedTransaction,
+  TransactionBuilder,
+  UPGRADE_PAUSE_MS_MAX,
+} from "@touchmark/client";
 import type { TrustPoint } from "@touchmark/client/light";
 import { nativeSigner, nodeFetch } from "@touchmark/client/native";
-import { type Duration, type Id, MILLISECOND, must, Nanos, type SecretKey } from "@touchmark/core";
+import { Duration, type Id, MILLISECOND, must, Nanos, type SecretKey } from "@touchmark/core";
 import type { TaskClientOptions } from "@touchmark/tasks";
 import { homeTrustStore } from "../session/trust-store.ts";
 import { usageError } from "../terminal/errors.ts";
@@ -21,7 +29,11 @@ export interface Nodes {
   readonly timeoutMs: number;
   /** See `ApiOptions`. */
   readonly combineSubmissions?: boolean;
+  /** N-377: the time that a node announced before the test. A client's first request may fall in the pause. */
+  readonly upgradeDueAt?: number | undefined;
 }
+
+const VALIDITY_NEAR_UPGRADE = Duration.of(DEFAULT_VALIDITY + BigInt(UPGRADE_PAUSE_MS_MAX) * MILLISECOND);
 
 export interface TaskAccess {
   readonly nodes: Nodes;
@@ -52,18 +64,46 @@ export async function requireSuccess({ action, result }: Request): Promise<void>
 }
 
 /** A client for each node. It signs in as `reader` if the node asks for that. */
-export function apisOf({ urls, timeoutMs, combineSubmissions }: Nodes, reader: Party): readonly Api[] {
+export function apisOf(nodes: Nodes, reader: Party): readonly Api[] {
+  const { urls, timeoutMs, combineSubmissions, upgradeDueAt } = nodes;
   const credentials = { signer: nativeSigner(reader.key) };
-  return urls.map((url) => new Api({ url, timeoutMs, combineSubmissions, credentials, fetch: nodeFetch }));
+  const upgradePause = { dueAt: upgradeDueAt };
+
+  return urls.map(
+    (url) => new Api({ url, timeoutMs, combineSubmissions, credentials, upgradePause, fetch: nodeFetch }),
+  );
 }
 
-export function builderOf({ chainId }: Nodes, key: SecretKey): TransactionBuilder {
-  return new TransactionBuilder({ chainId, signer: nativeSigner(key) });
+export type Builder = Pick<TransactionBuilder, "build">;
+
+/** N-377: while one of `apis` expects an upgrade, a transaction stays valid until the end of the pause. */
+export function builderOf({ chainId }: Nodes, key: SecretKey, apis: readonly Api[] = []): Builder {
+  const signer = nativeSigner(key);
+  const usual = new TransactionBuilder({ chainId, signer });
+  const lasting = new TransactionBuilder({ chainId, signer, validFor: VALIDITY_NEAR_UPGRADE });
+
+  return {
+    build(...ops) {
+      const isUpgradeNear = apis.some((it) => it.upgradePause.isNear);
+      return (isUpgradeNear ? lasting : usual).build(...ops);
+    },
+  };
 }
 
-/** Submits a transaction in one request, which waits for finality. */
+/**
+ * Submits a transaction and waits for finality. Only an upgrade's pause causes a retry, because other retries would
+ * hide an overload. A retry sends the same bytes, which cannot execute twice (N-377).
+ */
 export async function submit(api: Api, transaction: SignedTransaction, signal: AbortSignal) {
-  const { status, failure, height } = await api.submit(transaction, { wait: "final", signal });
+  const isUpgradeNear = api.upgradePause.isNear;
+  const send = async () => {
+    const response = await api.submit(transaction, { wait: "final", signal });
+    // A node stops waiting for finality when it shuts down, or when the other nodes take long to restart.
+    if (response.status === "received" && isUpgradeNear) throw new ClientError("NODE_TIMEOUT", api.url);
+    return response;
+  };
+
+  const { status, failure, height } = await api.upgradePause.retry(send, signal);
   const code: RequestResult = status === "ok" ? "ok" : (failure?.code ?? status.toUpperCase());
   return { code, height };
 }

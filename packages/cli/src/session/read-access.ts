@@ -58,7 +58,7 @@ export class ReadAccess {
 
   /** An API key belongs to one node, so only the first node receives it. The others could use it themselves. */
   apisFor(urls: readonly string[], chainId: () => Promise<string | undefined>): readonly Api[] {
-    const { timeoutMs } = this.options;
+    const { timeoutMs, io } = this.options;
     const apiKey = this.apiKey();
     const fetch: Fetch = async (url, options) => {
       const expected = await chainId();
@@ -76,6 +76,7 @@ export class ReadAccess {
         credentials,
         fetch,
         upgradePause: this.upgradePauseOf(url),
+        onLaterVersion: io.onLaterVersion,
       });
       return api;
     });

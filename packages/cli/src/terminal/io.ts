@@ -1,5 +1,6 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
+import type { LaterVersion } from "@touchmark/client";
 import type { NodeHost } from "@touchmark/client/native";
 import type { OtherProgram } from "@touchmark/core/internal/launcher";
 import type { Screen, ScreenListener } from "./screen.ts";
@@ -36,6 +37,8 @@ export interface Io extends NodeHost {
   readonly isRoot?: boolean;
   /** N-379: replaces this process with a program of another release. */
   execute?(program: OtherProgram, args: readonly string[]): never;
+  /** N-378: receives each node's report of a later ledger version. All sessions of a command share it. */
+  readonly onLaterVersion?: (report: LaterVersion) => void;
   /** The running command's arguments, without the binary's name. */
   readonly args?: readonly string[];
   /** Takes over the terminal. Absent unless standard input and output are one. */

@@ -239,6 +239,14 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
   NOT_FOUND: "Check the id, and that you are using the right network.",
 };
 
+/** A node that sends an unreadable response can also claim a later version, so another node may help. */
+const OUTDATED_ADVICE =
+  "Install the current release of Touchmark, and repeat the command before you accept the item. If you already have that release, choose another node with --node URL.";
+
+function adviceOf({ code, isClientOutdated }: Authenticity["reasons"][number]): string | undefined {
+  return isClientOutdated ? OUTDATED_ADVICE : ADVICE[code];
+}
+
 /** Gives the command a non-zero exit code unless the result is genuine, and any chip check shows the item. */
 export function requireGenuine(authenticity: Authenticity): void {
   const { result, reasons, challenge, furtherSeal } = authenticity;
@@ -272,7 +280,7 @@ export function requireGenuine(authenticity: Authenticity): void {
       "Choose another node with --node URL.",
     );
   // The reason that ended the check comes last.
-  const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];
+  const fixes = result === "unverified" ? reasons.flatMap((it) => adviceOf(it) ?? []) : [];
   const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
   const message = isOnlyUnsealed(authenticity) ? "the unit has no seal" : `the result is "${result}"`;
   throw new CliError("NOT_GENUINE", EXIT.notGenuine, message, advice);

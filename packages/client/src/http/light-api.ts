@@ -43,12 +43,20 @@ export type Fetch = (url: string, options: FetchOptions) => Promise<FetchRespons
 const standardFetch: Fetch = (url, options) =>
   fetch(url, { ...options, redirect: "error", credentials: "omit", cache: "no-store" });
 
+export interface LaterVersion {
+  /** The node that reports the version. */
+  readonly url: string;
+  readonly version: number;
+}
+
 export interface LightApiOptions {
   /** For example `http://127.0.0.1:7702`. */
   readonly url: string;
   readonly fetch?: Fetch;
   readonly timeoutMs?: number;
   readonly upgradePause?: UpgradePauseOptions;
+  /** N-378: called once, when the node first reports a later ledger version than this client's. It has no proof. */
+  readonly onLaterVersion?: ((report: LaterVersion) => void) | undefined;
 }
 
 export interface CallOptions {
@@ -124,14 +132,17 @@ export class LightApi {
   readonly timeoutMs: number;
   readonly upgradePause: UpgradePause;
   private readonly fetch: Fetch;
-  /** As the node reports it. It only chooses between error messages. */
+  /** As the node reports it. It only causes a warning, and chooses between error messages. */
   private ledgerVersion = LEDGER_VERSION;
+  /** Undefined after its call. */
+  private onLaterVersion: LightApiOptions["onLaterVersion"];
 
   constructor(options: LightApiOptions) {
     this.url = parseOrigin(options.url);
     this.fetch = options.fetch ?? standardFetch;
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     this.upgradePause = new UpgradePause(options.upgradePause);
+    this.onLaterVersion = options.onLaterVersion;
   }
 
   /** N-378: whether the node says that it runs a later ledger version than this client. */
@@ -268,7 +279,14 @@ export class LightApi {
     const version = parseCount(headers.get(LEDGER_VERSION_HEADER));
     // A proxy's response has no such header.
     if (version === undefined) return;
+
     this.ledgerVersion = version;
+    if (this.isAhead) {
+      const listener = this.onLaterVersion;
+      this.onLaterVersion = undefined;
+      listener?.({ url: this.url, version });
+    }
+
     // A node that fails may still be starting after the upgrade.
     if (status < 500) this.upgradePause.announce(parseSeconds(headers.get(UPGRADE_HEADER)));
   }

@@ -28,25 +28,30 @@ function isOutage(error: unknown): boolean {
 
 export class UpgradePause {
   private readonly options: UpgradePauseOptions;
-  private dueAt: number | undefined;
+  #dueAt: number | undefined;
 
   constructor(options: UpgradePauseOptions = {}) {
     this.options = options;
-    this.dueAt = options.dueAt;
+    this.#dueAt = options.dueAt;
+  }
+
+  /** The announced time, in milliseconds on this computer's clock. */
+  get dueAt(): number | undefined {
+    return this.#dueAt;
   }
 
   /** Whether the node may restart within a minute, or may be restarting. */
   get isNear(): boolean {
-    const lateMs = Date.now() - (this.dueAt ?? Number.POSITIVE_INFINITY);
+    const lateMs = Date.now() - (this.#dueAt ?? Number.POSITIVE_INFINITY);
     return lateMs >= -UPGRADE_PAUSE_MS_MAX && lateMs <= LATE_MS_MAX;
   }
 
   /** Undefined if no upgrade is scheduled. */
   announce(inMs: number | undefined): void {
-    const [before, dueAt] = [this.dueAt, inMs === undefined ? undefined : Date.now() + inMs];
+    const [before, dueAt] = [this.#dueAt, inMs === undefined ? undefined : Date.now() + inMs];
     // Each response gives a slightly different time.
     if (Math.abs((dueAt ?? 0) - (before ?? 0)) < UPGRADE_PAUSE_MS_MAX / 2) return;
-    this.dueAt = dueAt;
+    this.#dueAt = dueAt;
     this.options.onChange?.(dueAt);
   }
 
@@ -54,11 +59,16 @@ export class UpgradePause {
   async retry<T>(request: () => Promise<T>, signal = this.options.signal): Promise<T> {
     const { timer = systemTimer } = this.options;
     let deadline: number | undefined;
+    // The first response of the new program ends the announcement, while other requests may still fail.
+    let wasNear = this.isNear;
+
     for (let failures = 0; ; failures++) {
       try {
         return await request();
       } catch (error) {
-        if (!(isOutage(error) && this.isNear) || signal?.aborted === true) throw error;
+        wasNear ||= this.isNear;
+        if (!isOutage(error) || !wasNear || signal?.aborted === true) throw error;
+
         deadline ??= Date.now() + UPGRADE_PAUSE_MS_MAX;
         if (Date.now() >= deadline) {
           // The node has another problem, so later requests fail at once.

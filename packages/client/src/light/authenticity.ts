@@ -101,6 +101,8 @@ export interface AuthenticityReason {
   readonly message: string;
   /** N-711: set with NOT_PROVEN if the node lacks a record, which is no sign of a forgery. */
   readonly isUnavailable?: true;
+  /** N-378: set with NOT_PROVEN if the chain seems to have a later ledger version than this client. */
+  readonly isClientOutdated?: true;
 }
 
 export interface FurtherSeal {
@@ -240,8 +242,11 @@ export function isUnavailableError({ code }: NodeFailure): boolean {
 
 function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityReason {
   const reason = reasonOf("NOT_PROVEN", subject, failure.message);
-  if (isOutdated(failure))
-    return { ...reason, message: `This client is too old to read the records. ${failure.advice}` };
+  if (isOutdated(failure)) {
+    const message = `This client is too old to read the records. ${failure.advice}`;
+    return { ...reason, message, isClientOutdated: true };
+  }
+
   if (!isUnavailableError(failure)) return reason;
   return { ...reason, message: `A record is unavailable. (${failure.message})`, isUnavailable: true };
 }

@@ -8,6 +8,8 @@ const POLL_MS = 2_000;
 export const ledgerRevision = signal(0);
 /** False while the node does not answer. */
 export const isConnected = signal(true);
+/** N-378: true while the node reports a later ledger version than this app has. */
+export const isAppOutdated = signal(false);
 
 export function refreshPages(): void {
   ledgerRevision.value++;
@@ -29,7 +31,10 @@ export function watchLedger(apiNow: () => Api): void {
   let height: number | undefined;
   const poll = async (): Promise<void> => {
     if (!document.hidden) {
-      const latest = await readHeight(apiNow());
+      const api = apiNow();
+      const latest = await readHeight(api);
+      isAppOutdated.value = api.isAhead;
+
       const isNew =
         latest !== undefined && (!isConnected.value || (height !== undefined && latest !== height));
       isConnected.value = latest !== undefined;

@@ -4,7 +4,7 @@ import { LocationProvider, useLocation } from "preact-iso";
 import { AccountMenu } from "../account/account-menu.tsx";
 import { UnreadLink } from "../messages/unread-link.tsx";
 import { isInChannel } from "../network/chains.ts";
-import { isConnected } from "../network/updates.ts";
+import { isAppOutdated, isConnected } from "../network/updates.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ThemeButton } from "../ui/theme.tsx";
 import { Toasts } from "../ui/toasts.tsx";
@@ -67,6 +67,12 @@ function Shell() {
             {!isConnected.value && (
               <Notice tone="warning" title="The server is not answering">
                 This page may be out of date. It updates when the server is back.
+              </Notice>
+            )}
+            {isAppOutdated.value && (
+              <Notice tone="warning" title="This app is older than the network">
+                The server reports a later ledger version, so pages may be incomplete. Reload the page. If
+                this notice stays, ask the site's operator to install the current release.
               </Notice>
             )}
             <AccountNotices />

@@ -15,6 +15,8 @@ export type DisclosureResult = "vouched" | "not valid" | Exclude<AuthenticityRes
 export interface Finding {
   readonly result: Exclude<DisclosureResult, "vouched">;
   readonly message: string;
+  /** N-378: the main chain seems to have a later ledger version than this client. */
+  readonly isClientOutdated?: true;
 }
 
 /** A proven defect counts before the lack of a proof. */

@@ -26,6 +26,8 @@ export interface DisclosureReport {
   readonly result: DisclosureResult;
   /** Why the result is not "vouched". */
   readonly reasons: readonly string[];
+  /** N-378: one reason is that this client is too old for the main chain. */
+  readonly isClientOutdated: boolean;
   readonly warnings: readonly string[];
   /** For example `Unit HUB-1`. */
   readonly name: string;
@@ -227,6 +229,7 @@ export function reportOf(disclosure: VerifiedDisclosure): DisclosureReport {
   return {
     result: resultOf(findings),
     reasons: findings.map((it) => it.message),
+    isClientOutdated: findings.some((it) => it.isClientOutdated),
     warnings: warningsOf(disclosure),
     name: subjectName(contents),
     channel,

@@ -218,6 +218,7 @@ async function laterFindings(main: PassportSource, id: Id<"dscl">): Promise<read
 const OUTDATED: Finding = {
   result: "unverified",
   message: "This client is too old to read the main chain's current state. Install the current release.",
+  isClientOutdated: true,
 };
 
 function withFindings(verified: VerifiedDisclosure, first: readonly Finding[]): VerifiedDisclosure {

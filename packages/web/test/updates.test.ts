@@ -1,0 +1,32 @@
+import { LEDGER_VERSION_HEADER } from "@touchmark/api";
+import { Api } from "@touchmark/client";
+import { LEDGER_VERSION } from "@touchmark/state";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { isAppOutdated, watchLedger } from "../src/network/updates.ts";
+
+test("N-378 an open page notices a later ledger version, even if it cannot read the response", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  vi.stubGlobal("document", { hidden: false });
+  onTestFinished(() => {
+    vi.useRealTimers();
+    vi.unstubAllGlobals();
+  });
+
+  let version = LEDGER_VERSION;
+  const fetch = () =>
+    Promise.resolve(Response.json({}, { headers: { [LEDGER_VERSION_HEADER]: `${version}` } }));
+  watchLedger(() => new Api({ url: "http://node", fetch }));
+
+  // A poll ends by setting the timer of the next one.
+  const untilPolled = () => expect.poll(() => vi.getTimerCount()).toBe(1);
+  await untilPolled();
+  expect(isAppOutdated.value).toBe(false);
+
+  for (const reported of [LEDGER_VERSION + 1, LEDGER_VERSION]) {
+    version = reported;
+    vi.advanceTimersToNextTimer();
+    await untilPolled();
+
+    expect(isAppOutdated.value).toBe(reported > LEDGER_VERSION);
+  }
+});
