@@ -17,7 +17,6 @@ import {
   versions,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { requireGenuine } from "../../packages/cli/src/units/authenticity-output.ts";
 import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { shipLot } from "../../packages/state/test/support/shipments.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
@@ -193,7 +192,7 @@ test("N-378 a unit is unverified on a later ledger version, and an older proof c
   expect((await verifyAuthenticity(withVersion(LEDGER_VERSION), { unit })).result).toBe("genuine");
   expect(await verifyAuthenticity(withVersion(LEDGER_VERSION + 1), { unit })).toMatchObject({
     result: "unverified",
-    reasons: [{ message: expect.stringContaining("too old") }],
+    reasons: [{ message: expect.stringContaining("too old"), isClientOutdated: true }],
   });
   for (const [source, code] of [
     [withVersion(LEDGER_VERSION + 1), "CLIENT_OUTDATED"],
@@ -215,19 +214,6 @@ test("N-378 a client that is too old says so, instead of reporting an unknown it
   const thread = () => Promise.reject(new ClientError("UNPROVEN", "node"));
   const { failure } = await readPassport({ ...later, thread }, { unit: fixture.sealed().unit });
   expect(failure?.code).toBe("CLIENT_OUTDATED");
-});
-
-test("N-378 on a later ledger version, the command line advises an upgrade instead of a check of its trust", async () => {
-  const later = withVersion(LEDGER_VERSION + 1);
-  const subject = { unit: fixture.sealed().unit };
-  const results = [
-    await verifyAuthenticity(later, subject),
-    (await readPassport(later, subject)).authenticity,
-  ];
-
-  const advice = expect.stringMatching(/^Install the current release/);
-  for (const result of results)
-    expect(() => requireGenuine(result)).toThrow(expect.objectContaining({ code: "NOT_GENUINE", advice }));
 });
 
 test("N-162 an item is present only if its record is genuine and its chip answered the caller's challenge", async () => {

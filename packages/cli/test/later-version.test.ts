@@ -2,8 +2,12 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LEDGER_VERSION_HEADER } from "@touchmark/api";
+import { ClientError } from "@touchmark/client";
+import { verifyAuthenticity } from "@touchmark/client/light";
+import { ID_BYTES, toId } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { requireGenuine } from "../src/units/authenticity-output.ts";
 import { ACCOUNT, stubApi } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
@@ -72,4 +76,15 @@ test.each([
   const { err } = await run("chain status", { TOUCHMARK_NEXT_RELEASE: user.directory });
 
   expect(err.includes("Install the current release")).toBe(warns);
+});
+
+test.each([
+  ["CLIENT_OUTDATED", /^Install the current release.*choose another node/],
+  ["UNPROVEN", /^Run `touchmark config network trust`/],
+] as const)("N-378 after %s, a unit is not genuine, and the advice is %s", async (code, expected) => {
+  const read = () => Promise.reject(new ClientError(code, "node"));
+  const result = await verifyAuthenticity({ read }, { unit: toId("unit", new Uint8Array(ID_BYTES)) });
+
+  const advice = expect.stringMatching(expected);
+  expect(() => requireGenuine(result)).toThrow(expect.objectContaining({ code: "NOT_GENUINE", advice }));
 });
