@@ -12,8 +12,11 @@ const SOURCE_DIRECTORIES = ["src", "native"];
 const OTHER_INPUTS = [
   "node_modules/.modules.yaml",
   "pnpm-lock.yaml",
+  "package.json",
+  "releases.json",
   "scripts/bundle-checkout.ts",
   "scripts/bundle.ts",
+  ...["canonical-code", "migrations", "rule-check", "rule-digests"].map((it) => `scripts/release/${it}.ts`),
   "tsconfig.base.json",
 ];
 /** Covers the time between finding a directory and registering as its user, and the time of a build. */

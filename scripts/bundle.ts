@@ -2,12 +2,14 @@
  * Bundles the programs. Every thread loads its own copy of the code, so a node that runs from bundles
  * starts several times faster and needs 100 MB less memory than one that runs from source files.
  */
+
 import { globSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "rolldown";
 import { writeLicences } from "./licences.ts";
+import { programDigest } from "./release/rule-check.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const CLI_WORKERS = [
@@ -55,6 +57,8 @@ export interface BundleOptions {
   readonly publishedAs?: string;
   /** Replaces the contents of source files, by absolute path. */
   readonly sources?: ReadonlyMap<string, string>;
+  /** L-1005: in hex. The default is the digest of the bundled sources. */
+  readonly rulesDigest?: string;
 }
 
 /** In a checkout, only the package that depends on a native package can resolve its name. */
@@ -98,6 +102,17 @@ const readUsedBuiltinExports: Plugin = {
   },
 };
 
+/** L-1005: the digest is computed only for a program that uses it, because that takes over a second. */
+function embedDigest(digestOf: () => string): Plugin {
+  return {
+    name: "embed-digest",
+    load: {
+      filter: { id: /[\\/]runtime[\\/]bundled-digest\.ts$/ },
+      handler: () => `export const BUNDLED_DIGEST = "${digestOf()}";`,
+    },
+  };
+}
+
 function relativeUrl(from: string, to: string): string {
   return relative(from, to).replaceAll(sep, "/");
 }
@@ -121,7 +136,13 @@ function rewriteSourceUrls(location: string): Plugin {
   };
 }
 
-export async function bundle({ programs, directory, publishedAs, sources }: BundleOptions): Promise<void> {
+export async function bundle({
+  programs,
+  directory,
+  publishedAs,
+  sources,
+  rulesDigest,
+}: BundleOptions): Promise<void> {
   const isCliOnly = Object.keys(programs).join() === "touchmark";
   const isNodeOnly = !("touchmark" in programs);
   const patterns = [...(isNodeOnly ? [] : CLI_WORKERS), ...(isCliOnly ? [] : [NODE_WORKERS])];
@@ -136,6 +157,7 @@ export async function bundle({ programs, directory, publishedAs, sources }: Bund
     external: [...(isPublished ? NATIVE_PACKAGES : []), ...(isNodeOnly ? UNUSED_BY_NODE : [])],
     plugins: [
       sources === undefined ? [] : { name: "replace-sources", load: (id) => sources.get(id) },
+      embedDigest(() => rulesDigest ?? programDigest(ROOT, sources)),
       rewriteSourceUrls(publishedAs ?? directory),
       isPublished ? [] : resolveNativePackages,
       isNodeOnly ? [loadSmallerFiles, readUsedBuiltinExports] : [],

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { ROOT } from "./checkout.ts";
 
 export const RELEASES_FILE = "releases.json";
+const FIRST_REPLACEABLE_VERSION = 3;
 
 /** A reviewed change of the code that decides results, without a new ledger version. */
 export interface Exception {
@@ -20,12 +21,27 @@ export interface Release {
   readonly diskFormat: number;
   /** Covers the code that decides results. */
   readonly digest: string;
+  /** L-1005: the digest that a proposal names. A patch release keeps that of its ledger version. Absent in 0.10.0. */
+  readonly rulesDigest?: string;
   /** The changes after this release, oldest first. */
   readonly exceptions: readonly Exception[];
 }
 
 export function readReleases(root = ROOT): readonly Release[] {
   return JSON.parse(readFileSync(join(root, RELEASES_FILE), "utf8"));
+}
+
+/** A vote on these versions names a digest (L-1005), so a chain cannot run two of their candidates by accident. */
+export function isReplaceable({
+  release,
+  ledgerVersion,
+}: Pick<Release, "release" | "ledgerVersion">): boolean {
+  return ledgerVersion >= FIRST_REPLACEABLE_VERSION && release.includes("-rc.");
+}
+
+/** The newest release whose rules and formats can no longer change. */
+export function lastFixedRelease(root = ROOT): Release | undefined {
+  return readReleases(root).findLast((it) => !isReplaceable(it));
 }
 
 /** N-376: the release that an archive of these versions contains. Throws if the two could not share a home. */

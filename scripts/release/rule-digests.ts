@@ -2,8 +2,9 @@
 import { createHash } from "node:crypto";
 import { globSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import { type Token, tokensOf } from "../tidy/tokens.ts";
 import type { TreeFile } from "../tidy/tree.ts";
+import { canonicalCode, withoutProse } from "./canonical-code.ts";
+import { migrationCode } from "./migrations.ts";
 
 const RULE_FILES = [
   "packages/{core,engine,state}/{src,native}/**/*.ts",
@@ -11,6 +12,13 @@ const RULE_FILES = [
   "packages/light/src/certificate-verifier.ts",
   "packages/node/src/verify/shared-checks.ts",
   "packages/consensus/src/{{order,protocol}/*,recovery/manifest,sync/checkpoints}.ts",
+  // The way of a block to the engine, and of its result back to consensus.
+  "packages/node/src/execution/{block-executor,block-records,chain-genesis,secret-at-height,supported-version}.ts",
+  "packages/node/src/execution/{executor-thread,executor-worker,tables}.ts",
+  // The ledger that a node runs, and the loader of custom modules.
+  "packages/node/src/runtime/ledger.ts",
+  "packages/services/src/ledger/**/*.ts",
+  "packages/client/native/module-{loader,package}.ts",
 ];
 /** No block executes these. */
 const OTHER_FILES = [
@@ -18,46 +26,16 @@ const OTHER_FILES = [
   "packages/core/src/util/compile-cache.ts",
   "packages/core/native/{aead,launcher,self-test,signer,x25519}.ts",
 ];
+/** The files that define records. */
+const LEDGER_FILES = /^packages\/(?:engine|state)\//;
 const RULE_PACKAGES = ["core", "engine", "state"];
 const DIGEST_CHARACTERS = 32;
 
-/** By the path of a file, or the name of a dependency. */
+/** By the path of a file, or the name of a migration or dependency. */
 export type RuleDigests = Readonly<Record<string, string>>;
 
 function digestOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, DIGEST_CHARACTERS);
-}
-
-/** Whether a formatter adds this mark when it breaks a line. */
-function isOptional(before = "", mark = "", after = ""): boolean {
-  if (mark === ",") return /^[)\]}>]$/.test(after);
-  if (mark === ";") return after === "}";
-  return mark === "|" && /^[=:(<,[?]$/.test(before);
-}
-
-/** Whether parentheses hold the whole result of a function. The linter forbids the comma operator inside them. */
-function enclosesResult(before = "", first = "", after = ""): boolean {
-  return (before === " return " || (before === "=>" && first !== "{")) && /^[;,)\]}]$/.test(after);
-}
-
-function textOf({ kind, value }: Token): string {
-  if (kind === "text") return JSON.stringify(value);
-  // Without the spaces, `a++ + b` would equal `a + ++b`.
-  return kind === "word" || value === "++" || value === "--" ? ` ${value} ` : value;
-}
-
-/** The code without comments and formatting. */
-function canonicalCode(file: TreeFile): string {
-  const all = tokensOf(file).flatMap((it) => (it.kind === "comment" ? [] : textOf(it)));
-  const code = all.filter((it, at) => !isOptional(all[at - 1], it, all[at + 1]));
-  const opened: number[] = [];
-  for (const [at, it] of code.entries()) {
-    if (it === "(") opened.push(at);
-    const start = it === ")" ? opened.pop() : undefined;
-    if (start !== undefined && enclosesResult(code[start - 1], code[start + 1], code[at + 1]))
-      [code[start], code[at]] = ["", ""];
-  }
-  return code.join("");
 }
 
 /** A patch changes the locked version too. The versions of peer dependencies, which follow it, are left out. */
@@ -74,15 +52,45 @@ function lockedDependencies(lockfile: string, name: string): readonly (readonly 
   );
 }
 
-export function ruleDigests(root: string): RuleDigests {
-  const read = (path: string) => readFileSync(join(root, path), "utf8");
+/** Tests digest several releases that share almost all of their files. */
+const digestsByText = new Map<string, string>();
+
+function fileDigest(file: TreeFile): string {
+  const digest = digestsByText.get(file.text) ?? digestOf(canonicalCode(withoutProse(file)));
+  digestsByText.set(file.text, digest);
+  return digest;
+}
+
+/** Another major version can change a result, for example through its tables of Unicode characters. */
+function pinnedNodeMajor(manifest: string): string {
+  const major = /^\d+/.exec(JSON.parse(manifest).devDependencies?.node)?.[0];
+  if (major === undefined) throw new Error("Cannot read the pinned version of Node from package.json.");
+  return major;
+}
+
+/** `sources` replaces the contents of files, by absolute path. */
+export function ruleDigests(root: string, sources?: ReadonlyMap<string, string>): RuleDigests {
+  const read = (path: string) => sources?.get(join(root, path)) ?? readFileSync(join(root, path), "utf8");
   const files = globSync(RULE_FILES, { cwd: root, exclude: OTHER_FILES })
     .map((it) => it.replaceAll(sep, "/"))
-    .map((path) => [path, digestOf(canonicalCode({ path, text: read(path) }))] as const);
-  const dependencies = RULE_PACKAGES.flatMap((it) => lockedDependencies(read("pnpm-lock.yaml"), it));
-  return Object.fromEntries([...files, ...dependencies].sort(([a], [b]) => (a < b ? -1 : 1)));
+    .sort((a, b) => (a < b ? -1 : 1))
+    .map((path) => ({ path, text: read(path) }));
+  const ledgerFiles = files.filter((it) => LEDGER_FILES.test(it.path));
+
+  const entries: (readonly [string, string])[] = [
+    ...files.map((it) => [it.path, fileDigest(it)] as const),
+    ...migrationCode(ledgerFiles).map(([name, code]) => [name, digestOf(code)] as const),
+    ...RULE_PACKAGES.flatMap((it) => lockedDependencies(read("pnpm-lock.yaml"), it)),
+    ["node", pinnedNodeMajor(read("package.json"))],
+  ];
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** L-1005: the digest that a proposal names, in hex. */
+export function fullDigest(digests: RuleDigests): string {
+  return createHash("sha256").update(JSON.stringify(digests)).digest("hex");
 }
 
 export function totalDigest(digests: RuleDigests): string {
-  return digestOf(JSON.stringify(digests));
+  return fullDigest(digests).slice(0, DIGEST_CHARACTERS);
 }

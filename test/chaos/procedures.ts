@@ -2,9 +2,14 @@
 import { listValidators } from "@touchmark/api";
 import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import { bytesToHex, HOUR, must, SECOND } from "@touchmark/core";
+import { bytesToHex, HOUR, hexToBytes, must, SECOND, toDigest } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
-import { buildArchive, NEXT_VERSION, NODE_SOURCE } from "../e2e/faults/support/next-release.ts";
+import {
+  buildArchive,
+  NEXT_VERSION,
+  NODE_SOURCE,
+  rulesDigestOf,
+} from "../e2e/faults/support/next-release.ts";
 import { signerNamed } from "../support/memory-chain.ts";
 import { type Clients, fromNow } from "./clients.ts";
 import { collectBlocks } from "./collect.ts";
@@ -75,9 +80,10 @@ export class Procedures {
       await Promise.all(batch.map(restart));
       await network.untilReady(batch, clients.heights.main);
     }
+    const digest = toDigest(must(hexToBytes(rulesDigestOf("next")), "a digest"));
     const time = fromNow(UPGRADE_NOTICE);
     await this.enact(
-      { kind: "version.activate", version: NEXT_VERSION, time, waivesDelay: true },
+      { kind: "version.activate", version: NEXT_VERSION, time, waivesDelay: true, digest },
       validators.length,
     );
     await network.until("the consensus rules of the next version", async () => {

@@ -2,10 +2,10 @@
 
 import { getLedgerVersions } from "@touchmark/api";
 import { Api, type Fetch } from "@touchmark/client";
-import { DAY, SECOND } from "@touchmark/core";
+import { DAY, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
-import { proposeVersion, voteOnProposal } from "@touchmark/tasks/internal/governance";
+import { proposeVersion, showProposal, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
@@ -36,7 +36,7 @@ test("N-374 a submission that every node rejects as unknown ends at once, with t
 
 test("N-373 N-375 a proposal names the validators that lack the version, and the vote schedules it", async () => {
   const { node, as, summaries } = await start();
-  // The test node reports no version, the current one and the next two for its four validators.
+  // The test node reports no version, the current one, and twice the next one.
   await expect(proposeVersion(as("Ada"), { version: LEDGER_VERSION + 1 })).rejects.toThrow(
     "2 of 4 validators are known to support",
   );
@@ -55,9 +55,12 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
   expect(summaries.at(-1)?.notes).toEqual([expect.stringContaining("fails unless it passes by")]);
   for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
   await node.advance(1);
+  const { activation } = await showProposal(as("Cy"), { proposal });
+  expect(activation?.warnings, "a first proposal is no second vote").toEqual([]);
   expect(await node.api.call(getLedgerVersions)).toMatchObject({
     active: LEDGER_VERSION,
     scheduled: { upgrade: { version: LEDGER_VERSION + 1 }, ready: [] },
+    scheduledDigest: ZERO_DIGEST,
     supported: LEDGER_VERSION,
     validators: expect.arrayContaining([expect.objectContaining({ name: "Ada", isReady: false })]),
   });

@@ -1,11 +1,16 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { ROOT } from "../../scripts/release/checkout.ts";
-import { type Exception, previousRelease, readReleases } from "../../scripts/release/releases.ts";
-import { addRelease, findRuleChange } from "../../scripts/release/rule-check.ts";
-import { ruleDigests } from "../../scripts/release/rule-digests.ts";
+import {
+  type Exception,
+  lastFixedRelease,
+  previousRelease,
+  readReleases,
+} from "../../scripts/release/releases.ts";
+import { addRelease, findRuleChange, programDigest } from "../../scripts/release/rule-check.ts";
+import { ruleDigests, totalDigest } from "../../scripts/release/rule-digests.ts";
 
 const [RULE, OTHER_RULE] = ["packages/state/src/rule.ts", "packages/engine/src/rule.ts"];
 const CODE = `type Kind = "a" | "b";
@@ -34,6 +39,7 @@ beforeEach(() => {
   mkdirSync(join(root, "scripts/release"), { recursive: true });
   for (const it of [RULE, OTHER_RULE]) write(it, CODE);
   write("pnpm-lock.yaml", LOCKFILE);
+  cpSync(join(ROOT, "package.json"), join(root, "package.json"));
   write("releases.json", "[]");
   addRelease(root, FIRST);
   return () => rmSync(root, { recursive: true });
@@ -115,4 +121,116 @@ test("N-376 an archive has the newest release of the previous version, and no ac
   expect(() => previousOf(3, 3)).toThrow("no release of ledger version 2");
   addRelease(root, { ...FIRST, release: "0.11.0", ledgerVersion: 2, diskFormat: 3 });
   expect([previousOf(2, 3), previousOf(2, 4)]).toEqual(["0.10.1", undefined]);
+});
+
+test("L-1005 a patch release with a listed exception keeps the digest of its version", () => {
+  const digest = programDigest(root);
+  write(RULE, CODE.replace("rule", "renamed"));
+  expect(programDigest(root)).not.toBe(digest);
+
+  except();
+  expect(programDigest(root)).toBe(digest);
+
+  addRelease(root, { ...FIRST, release: "0.10.1" });
+  expect(programDigest(root)).toBe(digest);
+  expect(readReleases(root).map((it) => it.rulesDigest)).toEqual([digest, digest]);
+});
+
+test("a release candidate can be replaced from ledger version 3 on, until that version is released", () => {
+  const releaseWith = (code: string, release: string, ledgerVersion: number) => {
+    write(RULE, CODE.replace("1n", code));
+    addRelease(root, { ...FIRST, release, ledgerVersion });
+    return programDigest(root);
+  };
+  releaseWith("2n", "0.11.0-rc.1", 2);
+  expect(() => releaseWith("3n", "0.11.0-rc.2", 2)).toThrow(RULE);
+
+  const first = releaseWith("3n", "0.12.0-rc.1", 3);
+  const second = releaseWith("4n", "0.12.0-rc.2", 3);
+  expect(second).not.toBe(first);
+
+  expect(releaseWith("4n", "0.12.0", 3)).toBe(second);
+  expect(() => releaseWith("5n", "0.12.1-rc.1", 3)).toThrow(RULE);
+});
+
+test("the recorded digests of 0.10.0 are unchanged", () => {
+  expect(readReleases()[0]).toMatchObject({ release: "0.10.0", digest: "2e76d57791875d6ed02ee7f08100ffe2" });
+  const released = JSON.parse(readFileSync(join(ROOT, "scripts/release/released-rules.json"), "utf8"));
+  expect(totalDigest(released)).toBe(lastFixedRelease()?.digest);
+});
+
+describe("a copy of the real sources that records version 2 with a migration", () => {
+  const EXECUTOR = "packages/node/src/execution/block-executor.ts";
+  const MANIFEST = "packages/engine/src/records/engine.ts";
+  const UPGRADES = "packages/engine/src/modules/governance/upgrades.ts";
+  const LOADER = "packages/client/native/module-loader.ts";
+  const NODE_LEDGER = "packages/services/src/ledger/node-ledger.ts";
+  const TOOLS = "packages/state/src/tools.ts";
+  const HOURS = "packages/state/src/hours.ts";
+
+  function edit(path: string, from: string | RegExp, to: string): void {
+    const text = readFileSync(join(root, path), "utf8");
+    expect(text).toMatch(from);
+    write(path, text.replace(from, to));
+  }
+
+  beforeEach(() => {
+    for (const path of [EXECUTOR, MANIFEST, UPGRADES, LOADER, NODE_LEDGER]) {
+      cpSync(join(ROOT, path), join(root, path));
+    }
+    write(HOURS, "export const INITIAL_HOURS = 0;");
+    write(
+      TOOLS,
+      `import { INITIAL_HOURS } from "./hours.ts";
+      const tool = migrated(tool1, tool2, ({ cycles }) => ({ wear: { cycles, hours: INITIAL_HOURS } }));`,
+    );
+    addRelease(root, { ...FIRST, release: "0.11.0", ledgerVersion: 2 });
+  });
+
+  test.each([
+    ["a shifted transaction time", EXECUTOR, "return { txid, time,", "return { txid, time: time + 1n,"],
+    ["a change to the module loader", LOADER, /$/, "process.exit();"],
+    ["a change to the node's ledger", NODE_LEDGER, "CUSTOM_MODULES,", "undefined,"],
+    ["other details of a refusal", UPGRADES, "another upgrade is scheduled", "that is not scheduled"],
+    ["another number of a refusal code", MANIFEST, "NOT_PERMITTED: [20,", "NOT_PERMITTED: [99,"],
+  ])("%s is refused", (_, path, from, to) => {
+    edit(path, from, to);
+    expect(findRuleChange(root, 2)).toContain(`\n  ${path}\n`);
+  });
+
+  test("another pinned major version of Node is refused, and another minor version is accepted", () => {
+    edit("package.json", /("node": "\d+)\.\d+/, "$1.999");
+    expect(findRuleChange(root, 2)).toBeUndefined();
+    edit("package.json", /"node": "\d+/, '"node": "99');
+    expect(findRuleChange(root, 2)).toContain("\n  node\n");
+  });
+
+  test("a refusal's advice and an operation's description may change, and keep the digest", () => {
+    const digest = programDigest(root);
+    edit(MANIFEST, "Ask for a wider scope.", "Ask the owner for a wider scope.");
+    edit(UPGRADES, "Declare whether", "Report whether");
+    expect(findRuleChange(root, 2)).toBeUndefined();
+    expect(programDigest(root)).toBe(digest);
+  });
+
+  test("a refusal's detail that is named like a description is no description", () => {
+    write(RULE, 'operation({ run: () => refuse("X", { description: "a" }) });');
+    const digest = programDigest(root);
+    edit(RULE, '"a"', '"b"');
+    expect(programDigest(root)).not.toBe(digest);
+  });
+
+  test.each([
+    ["its function", TOOLS, "{ cycles, hours", "{ cycles: 0, hours"],
+    ["a constant that it imports", HOURS, "= 0", "= 1"],
+    ["its presence", TOOLS, /migrated.*/, "tool2;"],
+  ])("an edit to a migration is refused, also while version 3 is being written: %s", (_, path, from, to) => {
+    edit(path, from, to);
+    for (const version of [2, 3]) expect(findRuleChange(root, version)).toContain(`${TOOLS}#migration-1`);
+  });
+
+  test("version 3 may add a migration before a released one", () => {
+    edit(TOOLS, "const tool =", "const part = migrated(part1, part2, (old) => old);\n$&");
+    expect(findRuleChange(root, 3)).toBeUndefined();
+  });
 });

@@ -15,7 +15,9 @@ const OWN_RELEASE = "TOUCHMARK_RELEASE";
 const NEXT_RELEASE = "TOUCHMARK_NEXT_RELEASE";
 /** The digests of the custom modules that the next release has loaded, in hex and separated by commas. */
 export const ACCEPTED_MODULES = "TOUCHMARK_NEXT_MODULES";
-export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE, ACCEPTED_MODULES];
+/** L-1005: the digest of the next release's rules, in hex. */
+export const NEXT_DIGEST = "TOUCHMARK_NEXT_DIGEST";
+export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE, ACCEPTED_MODULES, NEXT_DIGEST];
 
 const PASSPHRASE_FLAG = "--passphrase-file";
 

@@ -66,7 +66,7 @@ export * from "./modules/governance/consensus-messages.ts";
 export { dropFollowers } from "./modules/governance/followers.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";
 export { currentValidators, votersOf, votesNeeded } from "./modules/governance/proposals.ts";
-export { upgradeOf, WAIVED_NOTICE_MIN } from "./modules/governance/upgrades.ts";
+export { rulesDigestOf, upgradeOf, WAIVED_NOTICE_MIN } from "./modules/governance/upgrades.ts";
 export { admitKey, executeValidatorRemove } from "./modules/governance/validators.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export * from "./modules/identity/customer-limits.ts";

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { LEDGER_VERSION, manufacturingLedger } from "@touchmark/state";
-import { readReleases } from "../../../scripts/release/releases.ts";
+import { lastFixedRelease } from "../../../scripts/release/releases.ts";
 import { type Formats, formatsOf } from "./current.ts";
 
-export const RELEASED_VERSION = readReleases().at(-1)?.ledgerVersion;
+export const RELEASED_VERSION = lastFixedRelease()?.ledgerVersion;
 
 function fileOf(version: number): string {
   return join(import.meta.dirname, `version-${version}.txt`);

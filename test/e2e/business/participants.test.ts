@@ -134,7 +134,7 @@ test("a raised quota takes effect, and an invalid proposal is refused", async ()
   });
   expect(
     await ok(
-      `governance proposal create activate-version ${LEDGER_VERSION + 1} --in 300d --allow-unsupported --as operator-0`,
+      `governance proposal create activate-version ${LEDGER_VERSION + 1} --in 300d --digest ${"5e".repeat(32)} --allow-unsupported --as operator-0`,
     ),
   ).toMatchObject({
     action: expect.stringMatching(`^Activate ledger version ${LEDGER_VERSION + 1} at \\d{4}-`),

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { BUG_MESSAGE, NEXT_VERSION, NODE_SOURCE } from "./support/next-release.ts";
+import { BUG_MESSAGE, NEXT_VERSION, NODE_SOURCE, rulesDigestOf } from "./support/next-release.ts";
 import { archiveOf, devnetOnArchive, WAIT } from "./support/upgrade-devnet.ts";
 
 const EXIT_INTERNAL = 1;
@@ -89,7 +89,7 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
   const [faulty, fixed] = await Promise.all([archiveOf("laterFaulty", [NODE_SOURCE]), archiveOf("later")]);
   const [later, paid] = [fixed.commandLine(devnet), await balance()];
   await later(
-    `governance proposal create activate-version ${NEXT_VERSION + 1} --in 8s --waive-delay --allow-unsupported --as operator-0`,
+    `governance proposal create activate-version ${NEXT_VERSION + 1} --in 8s --waive-delay --digest ${rulesDigestOf("later")} --allow-unsupported --as operator-0`,
   );
   await node.stop();
   const crashing = faulty.startNode(home);

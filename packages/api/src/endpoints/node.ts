@@ -101,6 +101,8 @@ const validatorVersion = tuple({
   supported: optional(ledgerVersion),
   /** L-1002: whether it counts towards the quorum that the scheduled upgrade needs. */
   isReady: boolean,
+  /** L-1005: the digest of the rules of the version `supported`, as the validator reports it. */
+  digest: trailing(digestSchema),
 });
 export type ValidatorVersion = ValueOf<typeof validatorVersion>;
 
@@ -116,6 +118,8 @@ export const versionsResponse = tuple({
   validators: list(validatorVersion, 0, VALIDATORS_MAX),
   /** L-1002: how many of them must be ready before an upgrade starts. */
   readyNeeded: integer(1, VALIDATORS_MAX),
+  /** L-1005: the digest that the vote on the scheduled ledger version has named. */
+  scheduledDigest: trailing(digestSchema),
 });
 export type LedgerVersions = ValueOf<typeof versionsResponse>;
 
@@ -241,8 +245,10 @@ const validatorHealth = tuple({
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
   /** N-1002: why it does not vote. Only a validator can know this. */
   absence: optional(text(1, 32)),
-  /** L-1023: it runs this node's ledger version, but its build declares that version differently. */
+  /** L-1005, L-1023: it runs this node's ledger version, but its build has other rules or declarations. */
   hasOtherRules: trailing(boolean),
+  /** L-1005: the digest of the rules that it says it runs. */
+  rulesDigest: trailing(digestSchema),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;
 

@@ -2,6 +2,7 @@ import {
   blockResponse,
   blocksResponse,
   clocksResponse,
+  digestsToText,
   type FeedEvent,
   feedEvent,
   getLedgerVersions,
@@ -10,6 +11,7 @@ import {
   listClocks,
   listPeers,
   listValidators,
+  otherBuildsToText,
   peersResponse,
   readinessToText,
   scheduleToText,
@@ -86,7 +88,7 @@ const blockCommand = command("chain block [height]", {
 });
 
 function versionFields(
-  { active, modules, scheduled, supported, validators, readyNeeded }: LedgerVersions,
+  { active, modules, scheduled, supported, validators, readyNeeded, scheduledDigest }: LedgerVersions,
   now = 0n,
 ): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
@@ -101,7 +103,9 @@ function versionFields(
     ledgerVersion: active,
     modules: modules.map(moduleLabel).join(", ") || undefined,
     scheduledUpgrade: scheduled && [scheduleToText(scheduled), ...notes],
+    scheduledDigest: scheduledDigest && bytesToHex(scheduledDigest),
     upgradeReadiness: scheduled && readinessToText(validators, readyNeeded),
+    otherBuilds: scheduled && otherBuildsToText(validators, scheduled.upgrade, scheduledDigest),
     supportedVersion: supported,
     validatorVersions: [...counts]
       .map(
@@ -110,6 +114,7 @@ function versionFields(
       )
       .sort((a, b) => a.localeCompare(b))
       .join(", "),
+    validatorDigests: digestsToText(validators) || undefined,
   };
 }
 

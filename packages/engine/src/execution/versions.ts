@@ -5,7 +5,9 @@
 
 import {
   addNanos,
+  type Digest,
   type Duration,
+  digestSchema,
   encode,
   equalBytes,
   type Height,
@@ -32,6 +34,7 @@ import {
   type ScheduledUpgrade,
   type Upgrade,
   upgradeSchema,
+  VERSION_MAX,
   type Versions,
   versions,
 } from "./versions-record.ts";
@@ -47,12 +50,34 @@ export const withdrawn = keyspace(
   "public",
 );
 
+/** L-1005: the program of version 1 schedules version 2, and knows no digests. */
+export const FIRST_VERSION_WITH_DIGEST = 3;
+
+/** L-1005: the digest of the rules of the scheduled version, and of each version that a vote has started. */
+export const versionDigests = keyspace(
+  "versionDigests",
+  ENGINE_KEYSPACES.versionDigests,
+  integer(1, VERSION_MAX),
+  digestSchema,
+  "public",
+);
+
 export function versionsOf(state: StateView): Versions {
   return state.get(versions, SINGLETON_KEY) ?? INITIAL_VERSIONS;
 }
 
 export function isSameUpgrade(a: Upgrade, b: Upgrade): boolean {
   return equalBytes(encode(upgradeSchema, a), encode(upgradeSchema, b));
+}
+
+export function isSameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : equalBytes(a, b);
+}
+
+/** L-1005: undefined unless a ledger version is scheduled. The upgrade of a module contains its own digest. */
+export function scheduledDigest(state: StateView): Digest | undefined {
+  const upgrade = versionsOf(state).scheduled?.upgrade;
+  return upgrade?.kind === "ledger" ? state.get(versionDigests, upgrade.version) : undefined;
 }
 
 /** L-1001: otherwise a quorum could remove the validators that disagree, and then be unanimous. */

@@ -14,7 +14,7 @@ import { pauses } from "../execution/timers/outages.ts";
 import { parkedTimers, parking } from "../execution/timers/parked-timers.ts";
 import { timerPages, timerQueues } from "../execution/timers/timer-queue.ts";
 import { recoveryCount, validatorSet, validators } from "../execution/validators.ts";
-import { withdrawn } from "../execution/versions.ts";
+import { versionDigests, withdrawn } from "../execution/versions.ts";
 import { versions } from "../execution/versions-record.ts";
 import { type Catalog, createCatalog } from "../records/catalog.ts";
 import { enabledDomains } from "../records/enabled-domains.ts";
@@ -46,6 +46,7 @@ function keyspacesOf(catalog: Catalog, registry: Registry): readonly Keyspace<un
     blocks,
     parameters,
     versions,
+    versionDigests,
     withdrawn,
     enabledDomains,
     validators,

@@ -33,6 +33,7 @@ export const ENGINE_KEYSPACES = {
   importUsage: 4000,
   importRefunds: 4001,
   importGrants: 4002,
+  versionDigests: 4150,
 } as const;
 
 export const engineManifest = {

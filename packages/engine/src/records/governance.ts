@@ -27,6 +27,7 @@ import {
   Seq,
   SIGNATURE_BYTES,
   text,
+  trailing,
   tuple,
   utf8ToBytes,
   type ValueOf,
@@ -78,7 +79,8 @@ const ACTION_KINDS = {
   "participant.suspend": [9, participant],
   "participant.reinstate": [10, participant],
   "recovery.stop": [11, participant],
-  "version.activate": [12, { version: integer(2, 65_535), ...upgradeTiming }],
+  /** L-1005: `digest` identifies the rules of the version. */
+  "version.activate": [12, { version: integer(2, 65_535), ...upgradeTiming, digest: trailing(digestSchema) }],
   /** L-1004: in a channel. Adds a custom module, or replaces the one of the same name. */
   "module.activate": [4150, { module: customModuleEntry, ...upgradeTiming }],
   "upgrade.cancel": [4151, {}],

@@ -598,7 +598,7 @@ export class TouchmarkNode {
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, it) === undefined;
+    const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, executor.reader.view, it) === undefined;
     metrics.updateVersions(executor.reader.view, canRun, labelsOf);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);

@@ -19,7 +19,7 @@ export function watchLedgerVersion(
   let checks = 0;
   const check = (): void => {
     const { scheduled } = versionsOf(view);
-    const reason = scheduled && upgradeObstacle(ledger, scheduled.upgrade);
+    const reason = scheduled && upgradeObstacle(ledger, view, scheduled.upgrade);
     if (scheduled !== undefined && reason !== undefined && checks % CHECKS_PER_WARNING === 0)
       log.warn("upgrade required: this node will stop when the scheduled upgrade starts", {
         upgrade: scheduleToText(scheduled),

@@ -30,7 +30,7 @@ import { RecentStates } from "./recent-states.ts";
 import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { scrubState } from "./state-scrubber.ts";
-import { loadRules } from "./supported-version.ts";
+import { hasVotedRules, loadRules } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
@@ -173,6 +173,7 @@ export class BlockExecutor {
     // N-371: only a decided block may start an upgrade, which can stop the node or change its modules.
     const { from, active } = versionsIn(viewOf(this.store.state.store), block);
     if (!isNext || from === height || active !== LEDGER_VERSION) return undefined;
+    if (!hasVotedRules(viewOf(this.store.state.store))) return undefined;
     return this.engine.speculate(inputOf(block, bodies));
   }
 

@@ -1,18 +1,22 @@
 /** N-372: a program executes the blocks of one ledger version, and reads the states of that and earlier versions. */
-import { assert } from "@touchmark/core";
+import { assert, bytesToHex, type Digest } from "@touchmark/core";
 import {
   type BlockTiming,
+  isSameDigest,
   LEDGER_VERSION,
   type Reader,
+  type StateView,
+  scheduledDigest,
   type Upgrade,
   type Versions,
+  versionDigests,
   versionsIn,
   versionsOf,
   viewOf,
 } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
-import { supportedVersion } from "../runtime/release.ts";
+import { RULES_DIGEST, supportedDigest, supportedVersion } from "../runtime/release.ts";
 
 export function upgradeRequired(at: string, need: string): NodeError {
   const detail = `${need}, but this program runs version ${LEDGER_VERSION}`;
@@ -33,6 +37,23 @@ function requireKnownVersion({ active, from }: Versions, at: string): void {
   if (active > LEDGER_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
 }
 
+/** L-1005: a version that started with the genesis, or before digests existed, has none to compare. */
+export function hasVotedRules(state: StateView): boolean {
+  const voted = state.get(versionDigests, LEDGER_VERSION);
+  return voted === undefined || isSameDigest(voted, RULES_DIGEST);
+}
+
+export function requireVotedRules(state: StateView, at: string): void {
+  if (hasVotedRules(state)) return;
+  const detail = describeDigests(state.get(versionDigests, LEDGER_VERSION), RULES_DIGEST);
+  throw new NodeError("OTHER_RULES", { at, detail });
+}
+
+function describeDigests(voted: Digest | undefined, installed: Digest | undefined): string {
+  const textOf = (digest: Digest | undefined) => (digest === undefined ? "none" : bytesToHex(digest));
+  return `the vote names the digest ${textOf(voted)}, but this installation has ${textOf(installed)}`;
+}
+
 /**
  * L-18, N-1020: prepares this thread for the store's state, or for the block that follows it. Throws if this
  * program cannot read that state or execute that block, or if the home lacks a custom module.
@@ -48,6 +69,7 @@ export function loadRules(
   const { active, modules } = versions;
   requireKnownVersion(versions, at);
   if (block !== undefined && active < LEDGER_VERSION) throw earlierVersion(at, block.height, active);
+  if (block !== undefined) requireVotedRules(view, at);
   // N-474: without its modules, this thread would compute another state root.
   assert(
     ledger.customModules !== undefined || modules.length === 0,
@@ -56,12 +78,22 @@ export function loadRules(
   ledger.customModules?.load(modules);
 }
 
-/** L-1002: why this node cannot run the upgrade. Undefined if it can. */
-export function upgradeObstacle({ customModules }: NodeLedger, upgrade: Upgrade): string | undefined {
+/** L-1002: why this node cannot run the scheduled upgrade. Undefined if it can. */
+export function upgradeObstacle(
+  { customModules }: NodeLedger,
+  state: StateView,
+  upgrade: Upgrade,
+): string | undefined {
   if (upgrade.kind === "module")
     return customModules ? customModules.obstacleTo(upgrade.module) : "this binary runs no custom modules";
+
   const supported = supportedVersion();
   if (upgrade.version > supported) return `this installation supports up to version ${supported}`;
+
+  const voted = scheduledDigest(state);
+  const installed = upgrade.version === LEDGER_VERSION ? RULES_DIGEST : supportedDigest();
+  if (voted !== undefined && !isSameDigest(voted, installed)) return describeDigests(voted, installed);
+
   if (customModules?.areAcceptedByNextRelease() !== false) return undefined;
   return "the next release has not accepted the current custom modules; restart the node, and read its first log lines";
 }

@@ -305,7 +305,7 @@ export class Membership {
         if (name === CONFIRM_REQUEST) return this.witnesses.serve(body);
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
-        if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve());
+        if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve(body));
         if (name === LANE_REQUEST)
           return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
         if (this.options.transport.isSource(from))

@@ -22,6 +22,7 @@ import {
   type Named,
   SINGLETON_KEY,
   type StateView,
+  scheduledDigest,
   signedBatch,
   signTransaction,
   TRANSACTION_BYTES_MAX,
@@ -156,13 +157,18 @@ export class ValidatorDuties {
       return;
     }
     const { upgrade, ready } = scheduled;
-    const isReady = upgradeObstacle(ledger, upgrade) === undefined;
+    const isReady = upgradeObstacle(ledger, view, upgrade) === undefined;
     if (ready.some((it) => equalBytes(it, signer.publicKey)) === isReady) return;
     const last = this.lastReadiness;
     if (last?.isReady === isReady && isSameUpgrade(last.upgrade, upgrade) && now < last.repeatAt) return;
     this.lastReadiness = { upgrade, isReady, repeatAt: now + RESUBMIT_AFTER };
     const message = `declared this validator ${isReady ? "ready" : "not ready"} for the scheduled upgrade`;
-    this.submitOperation(message, { kind: "validator.setUpgradeReady", upgrade, isReady });
+    this.submitOperation(message, {
+      kind: "validator.setUpgradeReady",
+      upgrade,
+      isReady,
+      digest: scheduledDigest(view),
+    });
   }
 
   private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {

@@ -141,6 +141,8 @@ const HALTED_ERRORS = {
     "The channel runs a custom module that this node cannot load. Get its package from another member, install it with `touchmark channel module install`, and start the node again.",
   UPGRADE_REQUIRED:
     "The chain has activated a later ledger version. Install a release of that version, and start the node again.",
+  OTHER_RULES:
+    "The validators voted for another build of this ledger version. Install a release with the digest that they voted for, and start the node again.",
   EARLIER_VERSION:
     "This program cannot execute blocks of an earlier ledger version. Run a release of that version first. Or let the node skip those blocks: with storage.archive = false, it continues from a peer's snapshot and deletes its stored blocks.",
   PREVIOUS_PROGRAM_REQUIRED:

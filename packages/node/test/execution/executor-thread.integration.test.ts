@@ -12,6 +12,7 @@ import {
   must,
   Nanos,
   SECOND,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
@@ -205,13 +206,24 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const builder = new ChainBuilder(genesis);
   const now = builder.nextTime;
   const time = addNanos(now, Duration.of(8n * DAY));
-  const action = { kind: "version.activate", version: LEDGER_VERSION + 1, time, waivesDelay: false } as const;
+  const action = {
+    kind: "version.activate",
+    version: LEDGER_VERSION + 1,
+    time,
+    waivesDelay: false,
+    digest: ZERO_DIGEST,
+  } as const;
   const closesAt = addNanos(now, Duration.of(HOUR));
   const opened = builder.block([
     builder.transaction("Ada", [{ kind: "proposal.open", action, closesAt }], now),
   ]);
   const waited = builder.block([], { timersUntil: addNanos(now, Duration.of(7n * DAY)) });
-  const ready = { kind: "validator.setUpgradeReady", upgrade: upgradeOf(action), isReady: true } as const;
+  const ready = {
+    kind: "validator.setUpgradeReady",
+    upgrade: upgradeOf(action),
+    isReady: true,
+    digest: action.digest,
+  } as const;
   const last = builder.block([builder.transaction(validatorName(0), [ready], builder.nextTime)]);
   const next = builder.block([], { timersUntil: time });
   const path = join(temporaryDirectory(), "chain");

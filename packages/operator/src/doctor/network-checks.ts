@@ -246,7 +246,9 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
       const advice =
         upgrade.kind === "module"
           ? fix("Install its package. If it is installed, the node's log says why it cannot run.")
-          : shell.andRestart("The next release checks a channel's custom modules only as the node starts.");
+          : shell.andRestart(
+              "Install the build whose digest `touchmark chain status` shows as scheduled. The next release checks a channel's custom modules only as the node starts.",
+            );
       findings.push(critical("UPGRADE_REQUIRED", `${activation}. This node is not ready.`, advice));
     }
     const late = others.filter((it) => !isReady(it.key)).map(labelOf);

@@ -1,17 +1,32 @@
 /** N-376: chooses between this program and those of the previous and the next ledger version. */
+
 import { existsSync } from "node:fs";
-import { nextProgram, type OtherProgram, previousProgram } from "@touchmark/core/internal/launcher";
+import { bytesToHex } from "@touchmark/core";
+import {
+  NEXT_DIGEST,
+  nextProgram,
+  type OtherProgram,
+  previousProgram,
+} from "@touchmark/core/internal/launcher";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
 import { readHomeVersion, writeHomeVersion } from "@touchmark/node/config/home-version";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { RULES_DIGEST } from "@touchmark/node/runtime/release";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { LEDGER_VERSION } from "@touchmark/state";
+import { FIRST_VERSION_WITH_DIGEST, LEDGER_VERSION } from "@touchmark/state";
 
 type Environment = OtherProgram["env"];
 
+/** L-1005: the previous program declares that this one is ready, so it must know this one's digest. */
+function previousNode(env: Environment): OtherProgram | undefined {
+  const isDigestVoted = LEDGER_VERSION >= FIRST_VERSION_WITH_DIGEST;
+  const digest = isDigestVoted ? { [NEXT_DIGEST]: RULES_DIGEST && bytesToHex(RULES_DIGEST) } : {};
+  return previousProgram("touchmark-node", { ...env, ...digest });
+}
+
 /** The previous program, if this release has one and the home still needs it. */
 export function previousProgramFor(home: string, env: Environment): OtherProgram | undefined {
-  const previous = previousProgram("touchmark-node", env);
+  const previous = previousNode(env);
   const { genesis } = homePaths(home);
   if (previous === undefined || !existsSync(genesis)) return undefined;
   const version = readHomeVersion(home) ?? readGenesis(nodeLedger, genesis).ledgerVersion;
@@ -40,7 +55,7 @@ export function programAfter(error: unknown, home: string, env: Environment): Ot
   }
   if (code !== "PREVIOUS_PROGRAM_REQUIRED") return undefined;
   writeHomeVersion(home, LEDGER_VERSION - 1);
-  return previousProgram("touchmark-node", env);
+  return previousNode(env);
 }
 
 /** N-1062: the previous program, if a command has found data of an earlier version although the record is current. */

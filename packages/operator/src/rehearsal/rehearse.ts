@@ -5,7 +5,7 @@ import type { ConfigSources } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readHome } from "@touchmark/node/config/home";
 import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
-import { loadRules } from "@touchmark/node/execution/supported-version";
+import { loadRules, requireVotedRules } from "@touchmark/node/execution/supported-version";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { LevelStore, openState } from "@touchmark/node/storage/level-store";
@@ -71,6 +71,7 @@ async function runLedger(
 ): Promise<void> {
   const view = viewOf(store);
   loadRules(nodeLedger, store, store.path);
+  requireVotedRules(view, store.path);
   const { active } = versionsOf(view);
   if (active < version - 1) {
     const detail = `the chain has ledger version ${active}, so rehearse a release of version ${active + 1} first`;

@@ -9,12 +9,14 @@ import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   catalog,
   INITIAL_VERSIONS,
+  LEDGER_VERSION,
   MemoryStore,
   positionOf,
   SINGLETON_KEY,
   StateStore,
   snapshotChunk,
   storeKey,
+  versionDigests,
   versions,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
@@ -141,4 +143,16 @@ test("N-397 a block of a later version is not speculated", async () => {
   onTestFinished(() => executor.store.close());
   executor.store.state.store.write([laterVersion("due")]);
   expect(executor.speculate(first.block, [])).toBeUndefined();
+});
+
+test("L-1005 a program neither speculates nor executes under another digest", async () => {
+  const path = join(temporaryDirectory(), "chain");
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false });
+  onTestFinished(() => executor.store.close());
+
+  const value = encode(versionDigests.value, digestOf("another build"));
+  executor.store.state.store.write([{ key: storeKey(versionDigests, LEDGER_VERSION), value }]);
+
+  expect(executor.speculate(first.block, [])).toBeUndefined();
+  expect(() => executor.execute(first.block, [])).toThrow(expect.objectContaining({ code: "OTHER_RULES" }));
 });

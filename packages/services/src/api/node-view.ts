@@ -23,7 +23,7 @@ export interface NodeView {
   readonly peers: PeerReport;
   readonly clocks: ValidatorClocks;
   /** N-373: one item for each current validator. */
-  readonly versions: readonly Pick<ValidatorVersion, "key" | "supported">[];
+  readonly versions: readonly Pick<ValidatorVersion, "key" | "supported" | "digest">[];
   readonly network: NetworkView;
 }
 
@@ -38,9 +38,11 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
   const connected = new Set([node, ...transport.connections].map((it) => bytesToKey(it.key)));
   const status = node.status();
   const absences = new Map(status.liveness.validators.map((it) => [bytesToKey(it.key), it.absence]));
+  const versionOf = (key: PeerKey) =>
+    connected.has(bytesToKey(key)) ? membership.versionOf(key) : undefined;
   const healthOf = (key: PeerKey): ValidatorHealth => {
     const isConnected = connected.has(bytesToKey(key));
-    const version = isConnected ? membership.versionOf(key) : undefined;
+    const version = versionOf(key);
     const sample = isConnected ? samples.get(bytesToKey(key)) : undefined;
     const ping = sample && {
       clockOffset: sample.offset,
@@ -54,13 +56,17 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       ping,
       absence: absences.get(bytesToKey(key)),
       hasOtherRules: version?.hasOtherRules,
+      rulesDigest: version?.runningDigest,
     };
   };
   return {
     status,
     peers: node.peerManager.report,
     clocks: { uncertainty, lanes },
-    versions: loop.committees.current.keys.map((key) => ({ key, supported: healthOf(key).supported })),
+    versions: loop.committees.current.keys.map((key) => {
+      const version = versionOf(key);
+      return { key, supported: version?.supported, digest: version?.supportedDigest };
+    }),
     network: {
       members: membership.currentMembers.map((key) => ({ key, health: healthOf(key) })),
       time,

@@ -15,6 +15,7 @@ import {
   type Txid,
   toTxid,
   View,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { NodeStatus } from "@touchmark/node/app/node";
@@ -146,7 +147,8 @@ export class TestLoop implements NodeLink {
       },
       versions: validators.map((key, at) => ({
         key,
-        supported: at === 0 ? undefined : LEDGER_VERSION + at - 1,
+        supported: at === 0 ? undefined : LEDGER_VERSION + Math.min(1, at - 1),
+        digest: at === 0 ? undefined : ZERO_DIGEST,
       })),
       network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members, viewChanges: [viewChange] },
     };

@@ -1,7 +1,9 @@
 /** Random transactions of a Byzantine validator. They depend on the ledger's state, but follow no plan. */
+
 import { DAY, equalBytes, HOUR, type Prng, SECOND } from "@touchmark/core";
 import { type Action, firstKeyBinding, proposals, readMembers, versionsOf } from "@touchmark/engine";
 import { doubleVote, proofOf as validatorProofOf } from "@touchmark/engine/testing";
+import { scheduledDigest } from "@touchmark/state";
 import type { Op } from "../../src/ledger/ledger.ts";
 import { later, proofOf } from "../modules/identity/world.ts";
 import type { Ledger } from "../support/ledger.ts";
@@ -57,7 +59,12 @@ export class Adversary {
   private nodeOperation(node: string): Op {
     const upgrade = versionsOf(this.ledger.view).scheduled?.upgrade;
     return upgrade !== undefined && this.prng.chance(0.8)
-      ? { kind: "validator.setUpgradeReady", upgrade, isReady: this.prng.chance(0.7) }
+      ? {
+          kind: "validator.setUpgradeReady",
+          upgrade,
+          isReady: this.prng.chance(0.7),
+          digest: scheduledDigest(this.ledger.view),
+        }
       : { kind: "validator.ready", key: keyOf(node) };
   }
 

@@ -120,7 +120,9 @@ export class GovernanceRun {
     const upgrade = { kind: "ledger", version: action.version } as const;
     const hasStarted = () => versionsOf(ledger.view).active === action.version;
     const declare = (name: string) =>
-      this.send(`validator of ${name}`, [{ kind: "validator.setUpgradeReady", upgrade, isReady: true }]);
+      this.send(`validator of ${name}`, [
+        { kind: "validator.setUpgradeReady", upgrade, isReady: true, digest: action.digest },
+      ]);
     const tooFew = Math.floor(TWO_THIRDS * this.size);
     for (const name of honest.slice(0, tooFew)) declare(name);
     this.pass(60n * DAY);

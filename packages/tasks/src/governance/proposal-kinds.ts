@@ -27,7 +27,14 @@ import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
-import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
+import {
+  DIGEST_FIELD,
+  defaultDigest,
+  isScheduledUpgrade,
+  requireSupport,
+  TIMING_FIELDS,
+  upgradeTiming,
+} from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
@@ -431,9 +438,10 @@ export const proposeVersion = proposalTask({
   verb: "activate-version",
   title: "Activate a ledger version",
   summary: "Schedule the next ledger version, or change its time. Nodes that lack it stop when it starts",
-  example: `${LEDGER_VERSION + 1} --in 21d --allow-unsupported`,
+  example: `${LEDGER_VERSION + 1} --in 21d --digest ${"5e".repeat(32)} --allow-unsupported`,
   input: {
     version: field.integer("Ledger version", "The active version plus one", 2, VERSION_MAX).positional(),
+    digest: DIGEST_FIELD,
     ...TIMING_FIELDS,
     allowUnsupported: field.flag(
       "Allow an unsupported version",
@@ -441,16 +449,22 @@ export const proposeVersion = proposalTask({
     ),
   },
   action: async ({ version, allowUnsupported, ...input }, client) => {
-    const { active, scheduled } = await client.ledgerVersions();
+    const { active } = await client.ledgerVersions();
     if (version !== active + 1)
       throw new InputError(
         `the chain runs ledger version ${active}, so it cannot activate version ${version}`,
         `Propose version ${active + 1}. A chain is upgraded one version at a time.`,
       );
-    const timing = await upgradeTiming(client, { kind: "ledger", version }, input);
+
+    const upgrade = { kind: "ledger", version } as const;
+    const digest = input.digest ?? (await defaultDigest(client, version));
+    const timing = await upgradeTiming(client, upgrade, input, digest);
+
     // Missing support is the usual reason for a postponement.
-    if (!allowUnsupported && scheduled?.upgrade.kind !== "ledger") await requireSupport(client, version);
-    return { kind: "version.activate", version, ...timing };
+    const needsSupport = !allowUnsupported && !(await isScheduledUpgrade(client, upgrade, digest));
+    if (needsSupport) await requireSupport(client, version, digest);
+
+    return { kind: "version.activate", version, ...timing, digest };
   },
 });
 

@@ -13,6 +13,8 @@ import {
   parameterOf,
   parkedTimers,
   recalls,
+  rulesDigestOf,
+  type UpgradeAction,
   upgradeOf,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
@@ -153,7 +155,7 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Refund the locked withdrawal ${subject}`;
     case "version.activate":
     case "module.activate":
-      return `Activate ${scheduleToText({ upgrade: upgradeOf(action), time: action.time })}${action.waivesDelay ? ", and waive the delay" : ""}`;
+      return describeActivation(action);
     case "upgrade.cancel":
       return "Cancel the scheduled upgrade";
     case "kind.withdraw":
@@ -178,4 +180,12 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Remove parked timer ${action.parked}${details}, and return its money to the payers`;
     }
   }
+}
+
+function describeActivation(action: UpgradeAction): string {
+  const schedule = scheduleToText({ upgrade: upgradeOf(action), time: action.time });
+  const digest = rulesDigestOf(action);
+  const rules = digest === undefined ? "" : ` with the digest ${bytesToHex(digest)}`;
+  const waiver = action.waivesDelay ? ", and waive the delay" : "";
+  return `Activate ${schedule}${rules}${waiver}`;
 }

@@ -2,10 +2,10 @@ import { isInPeriod } from "@touchmark/api";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import {
   followerRoster,
-  isSameUpgrade,
   isUpgradeAction,
   type Proposal,
   proposals,
+  rulesDigestOf,
   SINGLETON_KEY,
   upgradeOf,
 } from "@touchmark/state";
@@ -18,7 +18,7 @@ import { PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.t
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
-import { activationOutlook } from "./activation.ts";
+import { activationOutlook, isScheduledUpgrade } from "./activation.ts";
 import { caseField, describeDraw, requireDraw } from "./arbitration.ts";
 import { listParameters } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
@@ -48,8 +48,10 @@ async function readActivation(client: TaskClient, record: Proposal) {
   const isScheduled =
     status === "EXECUTED" &&
     scheduled?.time === action.time &&
-    isSameUpgrade(scheduled.upgrade, upgradeOf(action));
-  return isScheduled || isPendingProposal(record) ? await activationOutlook(client, action) : undefined;
+    (await isScheduledUpgrade(client, upgradeOf(action), rulesDigestOf(action)));
+  return isScheduled || isPendingProposal(record)
+    ? await activationOutlook(client, action, record.openedAt)
+    : undefined;
 }
 
 /** Waiting does not change the request, so a retry may leave it out. */

@@ -2,11 +2,14 @@
  * Releases that exist only in tests. Each is built from the sources with the edits that its author would make, so the
  * product needs no switch for tests.
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PREVIOUS_DIRECTORY, type ProgramName } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { bundle } from "../../../../scripts/bundle.ts";
+import { ROOT } from "../../../../scripts/release/checkout.ts";
+import { programDigest } from "../../../../scripts/release/rule-check.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../../../packages");
 
@@ -194,13 +197,19 @@ const LATER: Changes = {
 /** Stops every node in the first block that the release executes. */
 const BUG: Changes = { bug: [[EXECUTOR, APPLY_BLOCK, `throw new Error("${BUG_MESSAGE}"); $&`]] };
 
+/** Another build of the next version, in which transactions cost more. */
+const OTHER_PRICE: Changes = {
+  "other price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 11,"]],
+};
+
 const RELEASES = {
   patch: { changes: PATCH },
   next: { changes: NEXT, previous: "patch" },
+  otherBuild: { changes: { ...NEXT, ...OTHER_PRICE }, previous: "patch", hasOwnDigest: true },
   faulty: { changes: { ...NEXT, ...BUG }, previous: "patch" },
   later: { changes: LATER, previous: "next" },
   laterFaulty: { changes: { ...LATER, ...BUG }, previous: "next" },
-} as const satisfies Record<string, { changes: Changes; previous?: string }>;
+} as const satisfies Record<string, { changes: Changes; previous?: string; hasOwnDigest?: true }>;
 export type ReleaseName = keyof typeof RELEASES;
 
 function editedSources(changes: Changes): ReadonlyMap<string, string> {
@@ -220,6 +229,14 @@ function editedSources(changes: Changes): ReadonlyMap<string, string> {
   return sources;
 }
 
+/** L-1005: in hex. Changes beyond the first release of a version count as listed exceptions, unless `hasOwnDigest`. */
+export function rulesDigestOf(release: ReleaseName): string {
+  const built = RELEASES[release];
+  const isIncluded = (changes: Changes) => Object.keys(changes).every((name) => name in built.changes);
+  const rules = "hasOwnDigest" in built ? built.changes : [LATER, NEXT].find(isIncluded);
+  return programDigest(ROOT, editedSources(rules ?? {}));
+}
+
 /** Bundles a source file of a release into a new directory below `parent`, and returns the bundle's path. */
 export async function bundleOf(release: ReleaseName, source: string, parent: string): Promise<string> {
   const directory = mkdtempSync(join(parent, "bundle-"));
@@ -227,6 +244,7 @@ export async function bundleOf(release: ReleaseName, source: string, parent: str
     programs: { [nameOf(source)]: source },
     directory,
     sources: editedSources(RELEASES[release].changes),
+    rulesDigest: rulesDigestOf(release),
   });
   return join(directory, `${nameOf(source)}.mjs`);
 }

@@ -148,6 +148,13 @@ export class UpgradeNetwork {
     for (const voter of voters) await run(voter, `vote ${id} yes`);
   }
 
+  /** The output of `touchmark chain status`. */
+  async status(): Promise<string> {
+    const { network, user } = this;
+    const env = { TOUCHMARK_HOME: user.directory, TOUCHMARK_NODE: network.urlOf(0) };
+    return (await user.runIn({ env }, "chain", "status")).out;
+  }
+
   /** Also waits for the version's rules of consensus. */
   untilActive(version: number): Promise<void> {
     const isActive = async () => (await this.network.api(0).status()).consensus?.version === version;

@@ -188,19 +188,27 @@ export function nextSecretOp(ledger: TestChain, index: number) {
   return { kind: "validator.setNextSecret", digest } as const;
 }
 
+export const NEXT_RULES = digestOf("the rules of the next version");
+
 export function activation(
   ledger: TestChain,
   notice: bigint,
-  { version = versionsOf(ledger.view).active + 1, waivesDelay = false } = {},
+  { version = versionsOf(ledger.view).active + 1, waivesDelay = false, digest = NEXT_RULES } = {},
 ) {
-  return { kind: "version.activate", version, time: Nanos.of(ledger.now + notice), waivesDelay } as const;
+  return {
+    kind: "version.activate",
+    version,
+    time: Nanos.of(ledger.now + notice),
+    waivesDelay,
+    digest,
+  } as const;
 }
 
 export function declareReady(
   ledger: TestChain,
   by: string,
-  { version = versionsOf(ledger.view).active + 1, isReady = true } = {},
+  { version = versionsOf(ledger.view).active + 1, isReady = true, digest = NEXT_RULES } = {},
 ): Receipt {
   const upgrade = { kind: "ledger", version } as const;
-  return ledger.send(`validator of ${by}`, { kind: "validator.setUpgradeReady", upgrade, isReady });
+  return ledger.send(`validator of ${by}`, { kind: "validator.setUpgradeReady", upgrade, isReady, digest });
 }

@@ -1,5 +1,5 @@
-import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
-import { LEDGER_VERSION, previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
+import { addNanos, DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
+import { LEDGER_VERSION, previewOperations, versionDigests, versionsIn, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { codeOf, TestChain } from "../../support/chain.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
@@ -9,6 +9,7 @@ import {
   declareReady,
   doubleVote,
   enact,
+  NEXT_RULES,
   open,
   pass,
   READY_AFTER,
@@ -186,4 +187,43 @@ test("L-1004 the main chain refuses a custom module", () => {
   expect(codeOf(open(ledger, "Reg", { kind: "module.activate", module, time, waivesDelay }))).toBe(
     "CHANNEL_ONLY",
   );
+});
+
+const OTHER_BUILD = { digest: digestOf("another build") };
+
+test("L-1005 a version does not start while two of four validators have another build", () => {
+  const { ledger } = scheduled(["Reg", "Reg2"]);
+  for (const by of ["Cert", "Cert2"])
+    expect(codeOf(declareReady(ledger, by, OTHER_BUILD))).toBe("WRONG_STATUS");
+  expect(versionAfter(ledger, 9n * DAY)).toBe(LEDGER_VERSION);
+
+  for (const by of ["Cert", "Cert2"]) declareReady(ledger, by);
+  expect(versionAfter(ledger, 1n)).toBe(NEXT);
+  expect(ledger.view.get(versionDigests, NEXT)).toEqual(NEXT_RULES);
+});
+
+test("L-1005 a proposal or a declaration in the format of version 1 is refused", () => {
+  const { ledger } = scheduled([]);
+  const action = { ...activation(ledger, 20n * DAY), digest: undefined };
+  const closesAt = addNanos(ledger.now, DAY);
+  expect(codeOf(ledger.send("Reg", { kind: "proposal.open", action, closesAt }))).toBe("WRONG_STATUS");
+
+  const upgrade = { kind: "ledger", version: NEXT } as const;
+  const declaration = { kind: "validator.setUpgradeReady", upgrade, isReady: true } as const;
+  expect(codeOf(ledger.send("validator of Reg", declaration))).toBe("WRONG_STATUS");
+});
+
+test("L-1005 another digest needs the full notice and new declarations, and a cancellation removes it", () => {
+  const { ledger } = scheduled();
+  ledger.wait(6n * DAY);
+  const action = activation(ledger, 3n * DAY, OTHER_BUILD);
+  const closesAt = addNanos(ledger.now, DAY);
+  expect(codeOf(ledger.send("Reg", { kind: "proposal.open", action, closesAt }))).toBe("NOTICE_TOO_SHORT");
+
+  expect(enact(ledger, activation(ledger, 8n * DAY, OTHER_BUILD))).toBe("EXECUTED");
+  expect(codeOf(declareReady(ledger, "Reg"))).toBe("WRONG_STATUS");
+  expect(versionAfter(ledger, 9n * DAY)).toBe(LEDGER_VERSION);
+
+  expect(enact(ledger, CANCEL)).toBe("EXECUTED");
+  expect(ledger.view.get(versionDigests, NEXT)).toBeUndefined();
 });

@@ -13,7 +13,7 @@ import {
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { supportedVersion } from "@touchmark/node/runtime/release";
-import { readyNeeded, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { readyNeeded, SINGLETON_KEY, scheduledDigest, validatorSet, validators } from "@touchmark/state";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 
@@ -27,11 +27,11 @@ export const NODE_ROUTES: readonly Route[] = [
   route(getLedgerVersions, async ({ link, chain }) => {
     const { versions } = await link.view();
     const { active, modules, scheduled } = chain.versions;
-    const items = versions.map(({ key, supported }) => {
+    const items = versions.map(({ key, supported, digest }) => {
       const record = chain.view.get(validators, key);
       const hasDeclared = scheduled?.ready.some((it) => equalBytes(it, key)) === true;
       const isReady = hasDeclared && record?.suspendedAt === undefined;
-      return { ...namedValidatorOf(chain.view, key), supported, isReady };
+      return { ...namedValidatorOf(chain.view, key), supported, isReady, digest };
     });
     const { current } = must(chain.view.get(validatorSet, SINGLETON_KEY), "the validator set");
     const needed = readyNeeded(chain.view, current, scheduled?.isConfirmed === true);
@@ -42,6 +42,7 @@ export const NODE_ROUTES: readonly Route[] = [
       supported: supportedVersion(),
       validators: items,
       readyNeeded: needed,
+      scheduledDigest: scheduledDigest(chain.view),
     };
   }),
   route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),

@@ -32,6 +32,7 @@ import {
 } from "@touchmark/engine";
 import type { governanceModule } from "@touchmark/engine/testing";
 import { endorsementDigest } from "@touchmark/engine/testing";
+import { scheduledDigest } from "@touchmark/state";
 import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
@@ -144,7 +145,8 @@ function setUpgradeReady(world: World): WalkAction {
   const { scheduled } = versionsOf(world.store.view);
   const [ready] = scheduled?.ready ?? [];
   const upgrade = scheduled?.upgrade ?? { kind: "ledger", version: 2 };
-  const op = { kind: "validator.setUpgradeReady", upgrade, isReady: ready === undefined } as const;
+  const digest = scheduledDigest(world.store.view);
+  const op = { kind: "validator.setUpgradeReady", upgrade, isReady: ready === undefined, digest } as const;
   return { sender: ready ?? world.pick(members(world)).key, op };
 }
 

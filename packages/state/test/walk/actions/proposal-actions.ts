@@ -1,4 +1,4 @@
-import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, equalBytes, type Id, toDigest } from "@touchmark/core";
 import {
   type Action,
   type ActionKind,
@@ -171,7 +171,9 @@ function participantAction(
 function activation(world: World): Action {
   const time = addNanos(world.now, Duration.of(world.pick([0n, 1n, 8n, 20n, 300n]) * DAY));
   const version = Math.max(2, versionsOf(world.store.view).active + world.pick([1, 1, 2, 0]));
-  return { kind: "version.activate", version, time, waivesDelay: world.prng.chance(0.2) };
+  // Proposals for odd and even days name different builds.
+  const digest = toDigest(new Uint8Array(32).fill(Number((time / DAY) % 2n)));
+  return { kind: "version.activate", version, time, waivesDelay: world.prng.chance(0.2), digest };
 }
 
 function spending(world: World): Action {
