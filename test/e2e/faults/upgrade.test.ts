@@ -97,7 +97,7 @@ test("L-18 L-1005 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under 
 
     const [, digest, names = ""] = /^otherBuilds +(\w+) \((.*)\)$/m.exec(await upgrade.status()) ?? [];
     expect(digest).toBe(rulesDigestOf("otherBuild"));
-    expect(names.split(", ").toSorted()).toEqual(["operator2", "operator3"]);
+    expect(names.split(", ").toSorted()).toEqual(["Registrar 2", "Registrar 3"]);
   }
 
   /** Runs the newer program as an npm installation does, without the previous one. */
