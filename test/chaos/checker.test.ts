@@ -66,6 +66,7 @@ function sample(): Sample {
       held: 0,
     });
   }
+  history.proofs.push({ account: "ann", height: 3, result: { free: 998, held: 0 } });
   history.faults.push({ kind: "kill", description: "kill v1", startedAt: START, recoveryMs: 60_000 });
   return history;
 }
@@ -126,6 +127,13 @@ const FAILURES: readonly (readonly [string, string, (history: Sample) => unknown
   ["a session that goes back", "stale-read", (it) => it.reads.push(at(it.reads, 3))],
   ["a read that is older than three minutes", "stale-read", (it) => (at(it.reads, 3).startedAt += 180_000)],
   ["a read of a balance that never existed", "wrong-read", (it) => at(it.reads, 3).free++],
+  [
+    "a proof file that no longer verifies",
+    "lost-proof",
+    (it) => (at(it.proofs, 0).result = "SIGNERS_RETIRED"),
+  ],
+  ["a proof file with another height's balance", "lost-proof", (it) => at(it.proofs, 0).height++],
+  ["a run that saved no proof file", "too-little-work", (it) => it.proofs.pop()],
   ["a read of a block that no node has", "wrong-read", (it) => (at(it.reads, -1).height = HEIGHT + 1)],
   [
     "a fault without a later block",

@@ -27,6 +27,7 @@ export interface Violation {
     | "money"
     | "stale-read"
     | "wrong-read"
+    | "lost-proof"
     | "too-little-work";
   readonly message: string;
 }
@@ -52,7 +53,9 @@ export function check(history: History): readonly Violation[] {
     ...checkIntents(history, ledgers),
     ...checkTransfers(history, ledgers),
     ...CHAINS.flatMap((chain) => [...checkChain(history, chain, ledgers[chain])]),
-    ...(hasFinished(history) ? [...checkPool(history), ...missingWork(history)] : []),
+    ...(hasFinished(history)
+      ? [...checkPool(history), ...checkProofs(history, ledgers), ...missingWork(history)]
+      : []),
   ];
 }
 
@@ -285,6 +288,21 @@ function* checkState(model: Model, chain: ChainName, node: string, state: NodeSt
     yield { kind: "money", message: `on ${node}, all money adds up to ${sum}, but the supply is ${supply}` };
   if (chain === "main" && supply !== model.minted)
     yield { kind: "money", message: `on ${node}, the supply is ${supply}, but ${model.minted} was minted` };
+}
+
+/** Every saved file must still verify, and show the balance of its height. */
+function* checkProofs(history: History, ledgers: Ledgers): Findings {
+  const model = new Model(history, ledgers.main);
+  if (history.proofs.length === 0) yield { kind: "too-little-work", message: "no proof file was saved" };
+
+  for (const { account, height, result } of history.proofs) {
+    const actual = typeof result === "string" ? result : balanceText(result);
+    const expected = balanceText(model.balance(account, height));
+    if (actual === expected) continue;
+
+    const subject = `the proof file of ${account} at height ${height}`;
+    yield { kind: "lost-proof", message: `${subject}: ${actual}, expected ${expected}` };
+  }
 }
 
 /** No transfer is under way at the end, so the pool backs exactly the channel's money. */

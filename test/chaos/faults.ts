@@ -85,6 +85,7 @@ export class Faults {
     const { network, procedures } = this;
     switch (fault.kind) {
       case "lost-disk":
+        if (fault.hasBackup) return procedures.restoreFromBackup(network.host(fault.node), fault.newKey);
         return procedures.loseDisk(network.host(fault.node), fault.newKey);
       case "rotate-key":
         return procedures.rotateKey(network.host(fault.node), network.host(fault.successor));

@@ -48,6 +48,14 @@ interface Read extends Balance {
   readonly height: number;
 }
 
+/** The proof file of a main-chain balance that a client saved, as it verified at the end of the run. */
+export interface SavedProof {
+  readonly account: string;
+  readonly height: number;
+  /** The proven balance, or the error. */
+  readonly result: Balance | string;
+}
+
 export interface FaultRecord {
   readonly kind: string;
   readonly description: string;
@@ -108,6 +116,7 @@ export interface History {
   readonly intents: Intent[];
   readonly acknowledgements: Acknowledgement[];
   readonly reads: Read[];
+  readonly proofs: SavedProof[];
   readonly faults: FaultRecord[];
   /** When a node was retired or lost its disk, and with it any transaction that it had only received. */
   readonly erasures: { readonly node: string; readonly at: number }[];
@@ -119,5 +128,5 @@ export interface History {
 
 export function emptyHistory(): History {
   const lists = { intents: [], acknowledgements: [], reads: [], faults: [], erasures: [], views: [] };
-  return { version: 1, ...lists, incidents: [] };
+  return { version: 1, ...lists, proofs: [], incidents: [] };
 }

@@ -77,6 +77,13 @@ export class Host implements Endpoint {
     this.mounted = new Disk(this.mountPoint);
   }
 
+  /** Doubles the disk while `action` runs. A backup refuses to start with less than 256 MiB free. */
+  async withLargerDisk(action: () => Promise<unknown>): Promise<void> {
+    await shell(`mount -o remount,size=${2 * DISK_MIB}m ${this.mountPoint}`);
+    await action();
+    await shell(`mount -o remount,size=${DISK_MIB}m ${this.mountPoint}`);
+  }
+
   /** Makes the node die in the middle of a sync, and then calls `onCut`. Lasts until the next `stop`. */
   schedulePowerCut({ during, sync }: PowerCut, onCut: () => void): void {
     this.onPowerCut = onCut;

@@ -37,6 +37,12 @@ test("seeds 1 to 30 have partitions and pauses that outlast the ping timeout whi
   expect(new Set(long.map((it) => it.kind))).toEqual(new Set(["partition", "pause"]));
 });
 
+test("in seeds 1 to 30, one lost disk is restored from a backup, and another is not", () => {
+  const faults = seedsUpTo(30).flatMap((seed) => planOf(seed).rounds.flatMap((it) => it.faults));
+  const backups = faults.flatMap((it) => (it.kind === "lost-disk" ? it.hasBackup : []));
+  expect(new Set(backups)).toEqual(new Set([true, false]));
+});
+
 /** Whether the chain needs a returning validator, while the set that it last knew has no quorum. */
 function needsOutdatedValidator({ rounds }: Plan): boolean {
   return rounds.some(({ sets, down }, i) => {
@@ -82,7 +88,7 @@ test.each<readonly [string, boolean, number, string[], Fault[]]>([
     false,
     4,
     ["v1"],
-    [{ ...MAIN, kind: "lost-disk", node: "v2", newKey: "new" }],
+    [{ ...MAIN, kind: "lost-disk", node: "v2", newKey: "new", hasBackup: false }],
   ],
 ])("with %s, progress is required: %s", (_, isRequired, size, down, faults) => {
   const round = {

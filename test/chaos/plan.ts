@@ -48,7 +48,12 @@ type TimedFault = { readonly nodes: readonly string[]; readonly durationMs: numb
 );
 
 type Procedure =
-  | { readonly kind: "lost-disk"; readonly node: string; readonly newKey: string }
+  | {
+      readonly kind: "lost-disk";
+      readonly node: string;
+      readonly newKey: string;
+      readonly hasBackup: boolean;
+    }
   | { readonly kind: "rotate-key"; readonly node: string; readonly successor: string }
   | { readonly kind: "add-validator" | "remove-validator"; readonly node: string }
   | { readonly kind: "upgrade"; readonly cutNode: string; readonly cut: PowerCut };
@@ -97,6 +102,7 @@ const CRASH_KINDS: readonly TimedKind[] = ["kill", "power-cut", "checkpoint-cut"
 const CUT_SYNC_MAX = 12;
 const SURVIVALS = [0, 0.5, 0.9];
 const OUTAGE_CHANCE = 0.75;
+const BACKUP_CHANCE = 0.5;
 
 export function toleratedFaults(validators: number): number {
   return Math.floor((validators - 1) / 3);
@@ -215,7 +221,7 @@ class Planner {
     const others = validators.filter((it) => it !== node);
     switch (kind) {
       case "lost-disk":
-        return { kind, node, newKey: `${node}-${this.procedures}` };
+        return { kind, node, newKey: `${node}-${this.procedures}`, hasBackup: random.chance(BACKUP_CHANCE) };
       case "rotate-key": {
         const successor = this.spare();
         this.validators = [...others, successor];
@@ -333,7 +339,7 @@ function actionOf(fault: Fault): string {
     case "full-disk":
       return `leave ${fault.freeKiB} KiB free on the disk of ${nodes}`;
     case "lost-disk":
-      return `erase the disk of ${nodes}, and rejoin with a new key`;
+      return `erase the disk of ${nodes}, and ${fault.hasBackup ? "restore its backup" : "rejoin"} with a new key`;
     case "rotate-key":
       return `move ${nodes} to a new key on ${fault.successor}`;
     case "add-validator":

@@ -6,6 +6,7 @@ import { bytesToHex, HOUR, must, SECOND } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
 import { buildArchive, NEXT_VERSION, NODE_SOURCE } from "../e2e/faults/support/next-release.ts";
 import { signerNamed } from "../support/memory-chain.ts";
+import { backUp, restore } from "./backup.ts";
 import { type Clients, fromNow } from "./clients.ts";
 import { collectBlocks } from "./collect.ts";
 import { operatorOf } from "./genesis.ts";
@@ -29,6 +30,23 @@ export class Procedures {
     await this.erase(host, "SIGKILL");
     host.keyName = newKey;
     await this.join(host);
+    await this.replaceKey(oldKey, host);
+  }
+
+  async restoreFromBackup(host: Host, newKey: string): Promise<void> {
+    const { network, clients } = this;
+    const oldKey = host.keyName;
+    const backup = await backUp(host);
+
+    // The validator signs further blocks, which its backup lacks.
+    await clients.probe("main");
+    await network.untilReady([host], clients.heights.main);
+    await this.erase(host, "SIGKILL");
+
+    host.keyName = newKey;
+    await restore(host, backup);
+    host.isInService = true;
+    host.start();
     await this.replaceKey(oldKey, host);
   }
 

@@ -41,6 +41,7 @@ try {
   await workload.finish();
   await faults.untilAllCaughtUp();
   network.log("the clients have finished");
+  await workload.proofs.verifyAll();
   await PLANTS.get(plant)?.(network, clients);
 } catch (error) {
   network.reportError(error);

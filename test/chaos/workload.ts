@@ -15,6 +15,7 @@ import type { Host } from "./host.ts";
 import { ignoreRequestError, type Network } from "./network.ts";
 import { Orders } from "./orders.ts";
 import { CrashingRelayer } from "./relayer.ts";
+import { SavedProofs } from "./saved-proofs.ts";
 
 const CHAINS: readonly ChainName[] = ["main", "channel"];
 const STARTING_BALANCE = 1_000_000_000;
@@ -23,10 +24,12 @@ const TRANSFER_MAX = 5_000;
 /** The pause of each client between two requests. Together they send about five transactions a second. */
 const PAUSE_MS = { payment: 600, sendOnce: 900, order: 1_000, channel: 1_000, transfer: 3_000, read: 300 };
 const RELAY_INTERVAL_MS = 1_000;
+const PROOF_INTERVAL_MS = 3_000;
 /** A payment with this validity expires if the chain is stopped, which makes its client sign again. */
 const SHORT_VALIDITY = Duration.of(2n * SECOND);
 
 export class Workload {
+  readonly proofs: SavedProofs;
   private readonly network: Network;
   private readonly clients: Clients;
   private readonly sessions = new Map<string, LightClient>();
@@ -38,6 +41,7 @@ export class Workload {
   constructor(network: Network, clients: Clients) {
     this.network = network;
     this.clients = clients;
+    this.proofs = new SavedProofs(network, clients.random);
   }
 
   /** Issues the money, opens the channel and starts the clients. */
@@ -45,6 +49,7 @@ export class Workload {
     const { network, clients } = this;
     const { random } = clients;
     const [orders] = await Promise.all([Orders.prepare(clients, network.genesis.main), this.fund()]);
+    await network.until("the first proof file", () => this.proofs.save());
     const pay = () => {
       const firstValidFor = random.chance(0.3) ? SHORT_VALIDITY : undefined;
       return clients.run({ ...clients.payment("main"), firstValidFor });
@@ -65,6 +70,7 @@ export class Workload {
     this.repeat(PAUSE_MS.channel, () => clients.run(clients.payment("channel")));
     this.repeat(PAUSE_MS.transfer, transfer);
     this.repeat(PAUSE_MS.read, () => this.read(random.pick(network.nodes())));
+    this.repeat(PROOF_INTERVAL_MS, () => this.proofs.save().catch(ignoreRequestError));
   }
 
   /** Lets every request and every transfer finish. */

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { proofResponse, setChangesResponse } from "@touchmark/api";
+import { blocksResponse, proofResponse, setChangesResponse } from "@touchmark/api";
 import { LightApi } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
@@ -25,6 +25,8 @@ export async function startSuccessorNode(home: string, url: string, chainId: str
   const respond = async (path: string): Promise<Json> => {
     if (path.startsWith("/v1/validators/changes"))
       return toJson(setChangesResponse, { items: path.endsWith("from=0") ? [change] : [] });
+    if (path.startsWith("/v1/blocks"))
+      return toJson(blocksResponse, await new LightApi({ url }).json(blocksResponse, { path }));
     const key = must(hexToBytes(path.replace("/v1/proofs/", "")), "a state key");
     const proof = await new LightApi({ url }).proof(key);
     const finality = certify({ ...proof.finality, chain, epoch: 1, by: next });

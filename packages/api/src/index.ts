@@ -56,6 +56,7 @@ export {
   MOVEMENT_REASONS,
   type MovementReason,
 } from "./domains.ts";
+export { type BlockSummary, blocksResponse, listBlocks } from "./endpoints/block-list.ts";
 export * from "./endpoints/blocks.ts";
 export * from "./endpoints/consensus-text.ts";
 export * from "./endpoints/dashboards.ts";

@@ -52,7 +52,11 @@ const MESSAGES = {
   ],
   SIGNERS_RETIRED: [
     "not verified, because its signers are no longer validators and their keys may have leaked",
-    "Get a new proof, or check the record online.",
+    "Verify it with witnesses that still have its blocks. Otherwise get a new proof, or check the record online.",
+  ],
+  CHANNEL_SIGNERS_RETIRED: [
+    "not verified, because the channel's validators have changed and their old keys may have leaked",
+    "Ask a member of the channel to publish the disclosure, or for a new file.",
   ],
   TRUST_CONFLICT: [
     "the chain contradicts what this client has verified",
@@ -99,6 +103,7 @@ const TRUST_CODES: readonly LightErrorCode[] = [
   "TRUST_STORE_DAMAGED",
   "WITNESSES_DISAGREE",
   "SIGNERS_RETIRED",
+  "CHANNEL_SIGNERS_RETIRED",
 ];
 
 /** N-157: whether the client cannot rely on the validators. The data may be true, and another node will not help. */

@@ -25,12 +25,13 @@ import {
   storeKey,
   verifyGenesis,
 } from "@touchmark/engine";
-import { ApiError, ClientError } from "./errors.ts";
+import { ClientError } from "./errors.ts";
 import { requireGenesisFormat } from "./genesis-format.ts";
 import type { ProofResponse } from "./responses.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
+import { distinctWitnesses, isNodeFailure, type WitnessSource } from "./witnesses.ts";
 
 /** A verified entry of a final state. */
 export interface Proven<V> {
@@ -49,7 +50,7 @@ export interface LightOptions extends Partial<LightCrypto> {
   /** Finds the participant that reads, if there is one. N-161: an entry can show more to its parties. */
   readonly viewer?: Viewer | undefined;
   /** Connects to a witness. Required if the trust point has witnesses. */
-  readonly witnessAt?: ((url: string) => LightSource) | undefined;
+  readonly witnessAt?: ((url: string) => WitnessSource) | undefined;
 }
 
 export interface ReadOptions {
@@ -300,11 +301,9 @@ async function renewTrust(set: TrustedSet, options: LightOptions): Promise<void>
 }
 
 /** N-157: each witness must lead from the trusted set to a recent block, and enough must reach the same set. */
-async function askWitnesses(
-  set: TrustedSet,
-  { urls, quorum }: Witnesses,
-  options: LightOptions,
-): Promise<void> {
+async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: LightOptions): Promise<void> {
+  const { quorum } = witnesses;
+  const urls = distinctWitnesses(witnesses);
   const witnessAt = must(options.witnessAt, "the option witnessAt, because the trust point has witnesses");
   const failures: string[] = [];
   const ask = async (url: string): Promise<readonly TrustedSet[]> => {
@@ -314,7 +313,7 @@ async function askWitnesses(
       await new LightClient(witnessAt(url), copy, options).readHead();
       return [reported];
     } catch (error) {
-      if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
+      if (!isNodeFailure(error)) throw error;
       // An expired set proves nothing, so its keys must not be able to stop the client.
       const { conflict } = reported.state;
       if (conflict !== undefined && isTrusted) set.stop(conflict);
@@ -322,7 +321,7 @@ async function askWitnesses(
       return [];
     }
   };
-  const reports = (await Promise.all([...new Set(urls)].map(ask))).flat();
+  const reports = (await Promise.all(urls.map(ask))).flat();
   const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
   const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
   const [first] = agreeing;

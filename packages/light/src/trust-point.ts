@@ -46,6 +46,8 @@ export const trustPoint = tuple({
   witnesses: trailing(witnesses),
   /** K-6: the fingerprints of the recovery manifests that are accepted without a quorum. */
   forks: trailing(list(digestSchema, 1, FORKS_MAX)),
+  /** N-163: the set that the client trusted first, if `validators` is a later one. */
+  firstSet: trailing(tuple(setFields)),
 });
 
 /** What a client has verified so far. */

@@ -129,8 +129,16 @@ export class TrustedSet {
   /** The starting point, with the newest verified set. */
   get trusted(): TrustPoint {
     const { epoch, validators, confirmedAt } = this.state;
-    const { expiry } = this.start;
-    return { ...this.start, epoch, validators, ...(expiry && { expiry: { ...expiry, confirmedAt } }) };
+    const { start } = this;
+    const { expiry, firstSet = { epoch: start.epoch, validators: start.validators } } = start;
+
+    return {
+      ...start,
+      epoch,
+      validators,
+      ...(expiry && { expiry: { ...expiry, confirmedAt } }),
+      ...(firstSet.epoch < epoch && { firstSet }),
+    };
   }
 
   get fingerprint(): Digest {

@@ -47,7 +47,12 @@ test("N-86 three set changes are followed, each signed by the previous set", () 
     changeOf({ epoch: 9, height: 90, by: THIRD, next: FOURTH }),
   ];
   for (const change of changes) expect(codeOf(set.follow(change))).toBe(true);
-  expect(set.trusted).toEqual({ chainId: CHAIN.chainId, epoch: 10, validators: keysOf(FOURTH) });
+  expect(set.trusted).toEqual({
+    chainId: CHAIN.chainId,
+    epoch: 10,
+    validators: keysOf(FOURTH),
+    firstSet: { epoch: 0, validators: keysOf(FIRST) },
+  });
   expect(codeOf(set.verifyFinality(certify({ epoch: 12, height: 130, by: FOURTH })))).toBe(true);
   expect(codeOf(set.verifyFinality(certify({ epoch: 9, height: 89, by: THIRD })))).toBe("FINALITY_OLD");
   expect(codeOf(set.verifyFinality(certify({ epoch: 12, height: 130, by: THIRD })))).toBe(

@@ -1,6 +1,15 @@
 /** UNTP credentials and AAS nameplates, from real ledger records with real Merkle proofs. */
-import { endorse, exportPassport, PassportProof } from "@touchmark/client/light";
-import { bytesToHex, type Id, idToText, MILLISECOND, must, Nanos, utf8ToBytes } from "@touchmark/core";
+import { endorse, exportPassport, openPassportProof, PassportProof } from "@touchmark/client/light";
+import {
+  bytesToHex,
+  type Id,
+  idToText,
+  type Json,
+  MILLISECOND,
+  must,
+  Nanos,
+  utf8ToBytes,
+} from "@touchmark/core";
 import {
   didDocument,
   issueCredential,
@@ -16,6 +25,7 @@ import { CertifiedLedger, validatorsNamed } from "../../support/certified-ledger
 import { NATIVE_CRYPTO as crypto } from "../../support/memory-chain.ts";
 import { finishSpreading, PassportFixture } from "../../support/passport-fixture.ts";
 import { aasErrors, hasPassportSchemas, readOutside, schemaErrors } from "../../support/passport-schemas.ts";
+import { afterReplacement } from "../../support/replaced-validators.ts";
 
 const [DID, BASE_URL, GTIN] = ["did:web:mia.example", "https://id.mia.example", "09521234000013"];
 const hasSchemas = hasPassportSchemas();
@@ -304,5 +314,59 @@ describe("a nameplate", () => {
       for (const it of named(elements, "AssetSpecificProperties").value)
         expect(shapeOf(it)).toEqual(shapeOf(arbitrary));
     }
+  });
+});
+
+describe("after all four validators have been replaced", () => {
+  /** The retired keys sign another history, in which nobody has reported the unit stolen. */
+  async function histories() {
+    const exportUnit = (isStolen: boolean) => {
+      const fixture = new PassportFixture();
+      const { unit } = fixture.sealed();
+      if (isStolen) fixture.mustSend("Mia", { kind: "unit.flag", unit, flag: "stolen" });
+      else fixture.mustSend("Mia", fixture.inspectOp(unit, 100));
+
+      const node = new CertifiedLedger(fixture.ledger, VALIDATORS).excerptNode();
+      const now = () => Number(fixture.ledger.now / MILLISECOND);
+      return exportPassport(node.api, trusted, { unit }, { ...crypto, now });
+    };
+    return { genuine: await exportUnit(true), forged: await exportUnit(false) };
+  }
+
+  async function verifyLater(proof: Json, witnessed: readonly Json[]) {
+    const { jwt } = await issueCredential(
+      { proof, trusted, crypto, did: DID, baseUrl: BASE_URL },
+      signerOf("Mia"),
+    );
+    const later = afterReplacement(trusted, VALIDATORS, witnessed);
+    const resolve = () => didDocument(DID, keyOf("Mia"));
+    return await verifyCredential(jwt, { trusted: later.trusted, crypto: later.options, resolve });
+  }
+
+  test("N-163 attack: their keys and one witness of three cannot forge a proof or a credential", async () => {
+    const { genuine, forged } = await histories();
+    const witnessed = [forged, genuine, genuine];
+
+    const later = afterReplacement(trusted, VALIDATORS, witnessed);
+    await expect(openPassportProof(later.trusted, forged, later.options)).rejects.toMatchObject({
+      code: "UNPROVEN",
+      message: expect.stringContaining("1 of 3 witnesses confirm it"),
+    });
+    await expect(verifyLater(forged, witnessed)).rejects.toMatchObject({ code: "CREDENTIAL_INVALID" });
+  });
+
+  test("N-163 attack: forged entries fail between genuine ledger heads", async () => {
+    const { genuine, forged } = await histories();
+    const mixed = { ...copyOf(genuine), entries: copyOf(forged).entries };
+    const later = afterReplacement(trusted, VALIDATORS, [forged, genuine, genuine]);
+    await expect(openPassportProof(later.trusted, mixed, later.options)).rejects.toThrow(
+      "another state root",
+    );
+  });
+
+  test("N-163 a credential still verifies, although one witness of three lies", async () => {
+    const { genuine, forged } = await histories();
+    const { passport } = await verifyLater(genuine, [forged, genuine, genuine]);
+    expect(passport.authenticity.result).toBe("stolen");
   });
 });

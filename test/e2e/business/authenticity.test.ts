@@ -150,6 +150,25 @@ test("N-157 a retired key cannot make a unit genuine after a read, a checkpoint 
   }
 });
 
+test("N-163 a proof file of a retired validator verifies only once the network has a witness", async () => {
+  const file = join(scratchDirectory(), "currency.proof");
+  writeFileSync(file, (await newHome()(url, "chain proof get EUR")).out);
+
+  const successor = await startSuccessorNode(home, url, devnet.actors.trusted.chainId);
+  const run = newHome();
+  await run(successor, "config network trust --own-node");
+  expect(await run(successor, `chain proof verify ${file}`)).toMatchObject({
+    code: EXIT.unproven,
+    err: expect.stringMatching(/has no witnesses.*--witness URL/s),
+  });
+
+  await run(successor, `config network add mint --witness ${successor}`);
+  expect(await run(successor, `chain proof verify ${file}`)).toMatchObject({
+    code: EXIT.ok,
+    out: expect.stringContaining("the entry exists"),
+  });
+});
+
 test("N-157 after the trust period, nothing verifies until the user enters a fingerprint", async () => {
   const [run, file] = [newHome(), join(scratchDirectory(), "currency.proof")];
   writeFileSync(file, (await run(url, "chain proof get EUR")).out);

@@ -201,7 +201,7 @@ test("N-157 an expired static passport verifies nothing, and a local file stores
   await page.getByText("list of validators has expired").waitFor();
 });
 
-test("N-157 a node's page rejects a proof file from retired validators on the first visit", async () => {
+test("N-157 N-163 a node's page accepts a proof file from retired validators only if the node has its blocks", async () => {
   const proof = await exportPassport(ivo.api, ivo.light.trusted, { unit: gear.id });
   const successor = await startSuccessorNode(devnet.home, devnet.url, ivo.chainId);
   const page = await openBrowser(devnet.url, "/p/");
@@ -209,8 +209,14 @@ test("N-157 a node's page rejects a proof file from retired validators on the fi
     const url = route.request().url().replace(devnet.url, successor);
     await route.fulfill({ response: await route.fetch({ url }) });
   });
+  await page.route("**/v1/blocks?*", (route) => route.fulfill({ json: { items: [] } }));
   await page.getByLabel("Proof file").setInputFiles(upload("proof.json", JSON.stringify(proof)));
   await expectVisible(page.getByText("signed by former validators"));
+
+  await page.unroute("**/v1/blocks?*");
+  await page.reload();
+  await page.getByLabel("Proof file").setInputFiles(upload("proof.json", JSON.stringify(proof)));
+  await expectVisible(page.getByRole("heading", { name: "Records verified when saved, item not checked" }));
 });
 
 test("a Digital Link opens its unit's passport, and with another unit's token only the product", async () => {

@@ -4,7 +4,6 @@ import { finalityCertificate, VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   boolean,
   digestSchema,
-  Epoch,
   Height,
   list,
   Nanos,
@@ -17,36 +16,11 @@ import {
 } from "@touchmark/core";
 import { countSchema, registry } from "@touchmark/state";
 import { get, jsonResponse, STREAM_TYPE } from "../declaration/endpoint.ts";
-import { CURSOR_PATTERN, PAGE_MAX, pageLimit, pageOf } from "../declaration/pages.ts";
+import { CURSOR_PATTERN, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
 import { heightParameter, integerParameter, textParameter } from "../declaration/parameters.ts";
+import { blockFields } from "./block-list.ts";
 import { namedValidator } from "./node.ts";
 import { hasCustomKinds } from "./transactions.ts";
-
-const blockFields = {
-  height: Height.schema,
-  epoch: Epoch.schema,
-  blockHash: digestSchema,
-  parentBlockHash: digestSchema,
-  horizon: Nanos.schema,
-  stateRoot: digestSchema,
-  receiptsRoot: digestSchema,
-  transactionCount: countSchema,
-  eventCount: countSchema,
-  isFinal: boolean,
-} as const;
-const blockSummary = tuple(blockFields);
-export type BlockSummary = ValueOf<typeof blockSummary>;
-export const blocksResponse = pageOf(blockSummary);
-
-export const listBlocks = get("/v1/blocks", {
-  visibility: "public",
-  description: "Lists blocks, newest first. Pass `next` as `before` to fetch the next page.",
-  query: {
-    before: integerParameter("Only return blocks below this height.", { min: 1 }),
-    limit: pageLimit,
-  },
-  response: jsonResponse("A page of blocks.", blocksResponse),
-});
 
 export const blockResponse = tuple({
   ...blockFields,

@@ -2,6 +2,7 @@ import { ClientError } from "@touchmark/client";
 import {
   fetchProof,
   isDisclosureProof,
+  openProofFile,
   verifyDisclosureProof,
   verifyProofFile,
 } from "@touchmark/client/light";
@@ -39,6 +40,8 @@ const getCommand = command("chain proof get <key>", {
 
 const verifyCommand = command("chain proof verify <file>", {
   summary: "Verify a proof file offline against a genesis (--trust)",
+  details:
+    "If the file's signers are no longer validators, the witnesses of the saved network must confirm it.",
   examples: ["chain proof verify unit.proof --trust genesis.json"],
 }).onSession(async (session, file: string) => {
   const json = await readJson(session.io, file);
@@ -46,7 +49,7 @@ const verifyCommand = command("chain proof verify <file>", {
     const main = await session.on(undefined).refreshedTrust();
     return void printDisclosure(session, await verifyDisclosureProof(main, json));
   }
-  const proven = verifyProofFile(await session.refreshedTrust(), json);
+  const proven = await openProofFile(await session.refreshedTrust(), json);
   const { record, ...location } = proven;
   if (session.isJson) return session.out.record({ ...proven });
   session.out.record({

@@ -93,6 +93,7 @@ const CLIENT_EXITS: Readonly<Record<string, ExitCode>> = {
   TRUST_EXPIRED: EXIT.unproven,
   WITNESSES_DISAGREE: EXIT.unproven,
   SIGNERS_RETIRED: EXIT.unproven,
+  CHANNEL_SIGNERS_RETIRED: EXIT.unproven,
   TRUST_STORE_DAMAGED: EXIT.usage,
   TRUST_CONFLICT: EXIT.unproven,
   CHAIN_OUTDATED: EXIT.usage,
@@ -120,6 +121,8 @@ const CLIENT_ADVICE: Readonly<Record<string, string>> = {
     "Get the current fingerprint from a validator's operator, and run `touchmark config network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
   WITNESSES_DISAGREE:
     "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark config network trust FINGERPRINT`.",
+  SIGNERS_RETIRED:
+    "Save the network with `touchmark config network add`, and name nodes that still have the file's blocks with --witness URL. Otherwise get a new proof, or check the record online.",
   TRUST_CONFLICT:
     "Rely on nothing from this chain. Send the output of `touchmark config network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark config network trust FINGERPRINT`.",
   TRUST_STORE_DAMAGED: "Delete it, and run `touchmark config network trust FINGERPRINT`.",

@@ -190,7 +190,7 @@ async function printCredential({ out, isJson }: Session, contents: CredentialCon
 const verifyCredentialCommand = command("unit verify-credential <file>", {
   summary: "Verify a product passport credential",
   details:
-    "Checks its signature through did:web, its ledger proof against a genesis (see --trust), and that its claims agree with the proof. It needs no node and no key. Exits with code 9 if a check fails, and with code 11 if the credential is valid but the unit was not genuine.",
+    "Checks its signature through did:web, its ledger proof against a genesis (see --trust), and that its claims agree with the proof. It needs no key. It contacts no node, except the saved network's witnesses. Exits with code 9 if a check fails, and with code 11 if the credential is valid but the unit was not genuine.",
   examples: [
     "unit verify-credential WHEEL-HUB-1.jwt",
     "unit verify-credential WHEEL-HUB-1.jwt --did-document did.json --trust genesis.json",

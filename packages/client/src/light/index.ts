@@ -24,6 +24,7 @@ export {
   verifyHeaders,
   WITNESSES_MAX,
   type Witnesses,
+  type WitnessSource,
   withSharedStore,
   witnesses,
 } from "@touchmark/light";
@@ -95,12 +96,12 @@ export type {
   Product,
   RelatedUnit,
 } from "./passport-product.ts";
-export { exportPassport, PassportProof } from "./passport-proof.ts";
+export { exportPassport, openPassportProof, PassportProof } from "./passport-proof.ts";
 export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
 export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, tokenInGs1Data } from "./pieces.ts";
 export * from "./process-comparison.ts";
 export { ProofBuilder } from "./proof-builder.ts";
-export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
+export { fetchProof, openProofFile, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
 export { isUnrepaired, type OpenRecall, openRecallsOn, type UnitRecall } from "./recalls.ts";
 export * from "./static-passport.ts";

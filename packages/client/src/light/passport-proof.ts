@@ -38,6 +38,7 @@ import {
   PORTABLE_CRYPTO,
   type Proven,
   type TrustPoint,
+  verifySavedFile,
 } from "@touchmark/light";
 import {
   type Attachment,
@@ -53,7 +54,7 @@ import {
 import { type PassportSubject, parsePassportSubject, subjectToText } from "./authenticity.ts";
 import { type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { requireKnownVersion } from "./known-version.ts";
-import { LightClient } from "./light-client.ts";
+import { LightClient, withDefaults } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
 import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
@@ -179,6 +180,24 @@ function parseContents(json: unknown): ProofContents {
     thread: listOf("thread"),
     files: listOf("files").map((it) => parse(fileBytes, it)),
   };
+}
+
+/** N-163: like `new PassportProof`, but asks the trust point's witnesses if the file's signers have retired. */
+export async function openPassportProof(
+  trusted: TrustPoint,
+  json: unknown,
+  options: LightOptions = {},
+): Promise<PassportProof> {
+  const complete = withDefaults(options);
+  const verify = (point: TrustPoint) => new PassportProof(point, json, complete);
+  const certificates = () => {
+    const { first, entries, last } = parseContents(json);
+    return [first, ...entries, last].map((it) => it.finality);
+  };
+
+  const file = { subject: "passport proof", verify, certificates };
+  const { contents } = await verifySavedFile(trusted, file, complete);
+  return contents;
 }
 
 /** A verified passport proof. It describes the ledger at `time`, however long ago that is. */

@@ -23,16 +23,19 @@ import {
   followSetChanges,
   HEAD_KEY,
   type LightCrypto,
+  type LightOptions,
   type LightSource,
   offlineError,
   PORTABLE_CRYPTO,
   TrustedSet,
   type TrustPoint,
+  verifySavedFile,
 } from "@touchmark/light";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { describeEntry, type EntryDescription, keyspaceOfEntry } from "../text/state-entries.ts";
 import { timeToText } from "../text/time-text.ts";
+import { withDefaults } from "./light-client.ts";
 
 const proofFile = tuple({
   chainId: text(1, 64),
@@ -64,15 +67,36 @@ export async function fetchProof(source: LightSource, chainId: string, key: Uint
   return toJson(proofFile, { chainId, changes, head, entry });
 }
 
-/** Verifies a proof file against a trust point and returns its entry. Throws UNPROVEN on failure. */
+function parseProofFile(json: unknown) {
+  const file = fromJson(proofFile, json);
+  if (isRejection(file)) throw unproven(`invalid format: ${file}`);
+  return file;
+}
+
+/** N-163: like `verifyProofFile`, but asks the trust point's witnesses if the file's signers have retired. */
+export async function openProofFile(
+  trusted: TrustPoint,
+  json: unknown,
+  options: LightOptions = {},
+): Promise<ProvenEntry> {
+  const complete = withDefaults(options);
+  const verify = (point: TrustPoint) => verifyProofFile(point, json, complete);
+  const certificates = () => {
+    const { head, entry } = parseProofFile(json);
+    return [head.finality, entry.finality];
+  };
+
+  const { contents } = await verifySavedFile(trusted, { subject: SUBJECT, verify, certificates }, complete);
+  return contents;
+}
+
+/** Verifies a proof file offline and returns its entry. Throws UNPROVEN or SIGNERS_RETIRED on failure. */
 export function verifyProofFile(
   trusted: TrustPoint,
   json: unknown,
   crypto: LightCrypto = PORTABLE_CRYPTO,
 ): ProvenEntry {
-  const file = fromJson(proofFile, json);
-  if (isRejection(file)) throw unproven(`invalid format: ${file}`);
-  const { chainId, changes, head, entry } = file;
+  const { chainId, changes, head, entry } = parseProofFile(json);
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const { time } = verifyOffline(trusted, { changes, head, entries: [entry] }, crypto);
   const space = keyspaceOfEntry(entry.key);

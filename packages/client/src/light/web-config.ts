@@ -1,6 +1,6 @@
 /** What a node or an integration server tells the pages that it serves. */
 import { idSchema, optional, text, trailing, tuple, type ValueOf } from "@touchmark/core";
-import { trustPoint } from "@touchmark/light";
+import { trustPoint, witnesses } from "@touchmark/light";
 import { chainName, choice } from "@touchmark/state";
 
 export const WEB_CONFIG_PATH = "/web.json";
@@ -23,6 +23,8 @@ export const webConfig = tuple({
       signOnFor: optional(idSchema("acct")),
       /** The server that has the names of the company's staff. */
       names: optional(tuple({ participant: idSchema("acct"), url: text(1, URL_BYTES_MAX) })),
+      /** N-163: the server's witnesses. The browser asks them only about a proof file. */
+      witnesses: trailing(witnesses),
     }),
   ),
 });

@@ -19,9 +19,9 @@ function configOf(
   hasSignOn: boolean,
   namesUrl: string | undefined,
 ): WebConfig {
-  const { chainId, epoch, validators, expiry, forks } = client.light.trusted;
+  const { chainId, epoch, validators, expiry, forks, firstSet, witnesses } = client.light.trusted;
   return {
-    trusted: { chainId, epoch, validators, expiry, forks },
+    trusted: { chainId, epoch, validators, expiry, forks, firstSet },
     // The app signs in only when the node asks, so this also suits a node in public mode.
     access: "members",
     channel: undefined,
@@ -30,6 +30,7 @@ function configOf(
       node: settings.nodeUrl,
       signOnFor: hasSignOn ? organisation : undefined,
       names: namesUrl === undefined ? undefined : { participant: organisation, url: namesUrl },
+      witnesses,
     },
   };
 }

@@ -4,9 +4,10 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   designTitle,
   isEndorsed,
-  type LightCrypto,
+  type LightOptions,
+  openPassportProof,
   type PassportParty,
-  PassportProof,
+  type PassportProof,
   type TrustPoint,
 } from "@touchmark/client/light";
 import { timeToText } from "@touchmark/client/text";
@@ -42,7 +43,7 @@ export interface CredentialInput {
   /** A passport proof of a unit, from `exportPassport`. */
   readonly proof: unknown;
   readonly trusted: TrustPoint;
-  readonly crypto?: LightCrypto | undefined;
+  readonly crypto?: LightOptions | undefined;
   /** The issuer's `did:web`. */
   readonly did: string;
   /** The address of a resolver, a node or a static passport. The product's id is built from it. */
@@ -77,7 +78,7 @@ async function issuerOf(
 /** Verifies the proof and derives the credential from it. The same input always gives the same credential. */
 export async function deriveCredential(input: CredentialInput, publicKey: Uint8Array) {
   const { proof, trusted, crypto, did, baseUrl, endorsement } = input;
-  const source = new PassportProof(trusted, proof, crypto);
+  const source = await openPassportProof(trusted, proof, crypto);
   if (!("unit" in source.subject))
     throw new InputError("the ledger proof is that of a seal", "Use the proof of the seal's unit.");
   const passport = await readProvenPassport(source, source.subject.unit);

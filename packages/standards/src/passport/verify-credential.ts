@@ -51,7 +51,10 @@ async function verifySignature(jwt: string, resolve: VerifyOptions["resolve"]) {
   return { did, publicKey: key.publicKey, credential: parseJson(new TextDecoder().decode(payload)) };
 }
 
-/** Throws an `InputError` with the code CREDENTIAL_INVALID if a check fails. It contacts no node. */
+/**
+ * Throws an `InputError` with the code CREDENTIAL_INVALID if a check fails. It contacts no node, except the
+ * witnesses if the proof's signers have retired (N-163).
+ */
 export async function verifyCredential(jwt: string, options: VerifyOptions): Promise<CredentialContents> {
   const { trusted, crypto, resolve } = options;
   const { did, publicKey, credential } = await verifySignature(jwt, resolve);

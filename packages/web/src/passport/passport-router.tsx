@@ -2,7 +2,7 @@
 import { LightApi } from "@touchmark/client";
 import { isDisclosureProof, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client/light";
 import { useMemo } from "preact/hooks";
-import { nodeUrl } from "../network/network.ts";
+import { network, nodeUrl } from "../network/network.ts";
 import type { DisclosurePage } from "./disclosure-page.tsx";
 import { IdLookup } from "./lookup.tsx";
 import { PassportPage } from "./passport-page.tsx";
@@ -29,6 +29,15 @@ async function updateValidators({ kind, trusted }: Site): Promise<void> {
   else await refreshTrust(trusted);
 }
 
+/** N-163: a node that supplies this page's code is trusted already, so it can be the only witness of a file. */
+function withFileWitnesses(site: Site): Site {
+  if (site.kind === "static") return site;
+
+  const { hosted } = network();
+  const witnesses = hosted === undefined ? { urls: [nodeUrl()], quorum: 1 } : hosted.witnesses;
+  return { ...site, trusted: { ...site.trusted, witnesses } };
+}
+
 /** The code for disclosures loads only when there is one. Resolves to undefined for any other passport. */
 async function loadDisclosure({ id, file, loadDisclosurePage }: RouterProps) {
   const proof = file && { json: await readProofFile(file) };
@@ -37,9 +46,13 @@ async function loadDisclosure({ id, file, loadDisclosurePage }: RouterProps) {
 }
 
 export function PassportRouter(props: RouterProps) {
-  const { site, id, subject, nodes, file, onOpen } = props;
+  const { id, subject, nodes, file, onOpen } = props;
+  const site = useMemo(
+    () => (file === undefined ? props.site : withFileWitnesses(props.site)),
+    [props.site, file],
+  );
   const disclosure = useResolved(async () => {
-    if (file !== undefined) await updateValidators(site);
+    if (file !== undefined) await updateValidators(props.site);
     return await loadDisclosure(props);
   }, [id, file]);
   const request = useMemo(

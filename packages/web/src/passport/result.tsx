@@ -63,7 +63,10 @@ const FAILURES: Readonly<Record<string, string>> = {
     "This page's list of validators has expired, so the page cannot check any item. Ask its publisher for a new page, and check the date on this device.",
   WITNESSES_DISAGREE:
     "Too few independent nodes confirm the validators. Check your connection, and reload the page.",
-  SIGNERS_RETIRED: "The records are signed by former validators. Get a new proof, or check the item online.",
+  SIGNERS_RETIRED:
+    "The records are signed by former validators, and this page could not confirm them. Try again later, get a new proof, or check the item online.",
+  CHANNEL_SIGNERS_RETIRED:
+    "The record is signed by former validators of the channel. Ask the sender to publish it, or for a new file.",
   TRUST_STORE_DAMAGED: "The saved list of validators is damaged. Clear this site's data in your browser.",
   TRUST_CONFLICT: "The records contradict those that this browser has verified before. Do not rely on them.",
 };

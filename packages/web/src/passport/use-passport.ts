@@ -6,8 +6,8 @@ import {
   followDigitalLink,
   LightClient,
   NodePassportSource,
+  openPassportProof,
   type Passport,
-  PassportProof,
   type PassportSource,
   type PassportSubject,
   readPassport,
@@ -77,7 +77,7 @@ async function subjectOf(source: PassportSource, target: PassportTarget): Promis
 }
 
 async function openFile(trusted: TrustPoint, file: File, expected: PassportTarget | undefined) {
-  const source = new PassportProof(trusted, await readProofFile(file));
+  const source = await openPassportProof(trusted, await readProofFile(file));
   const { subject } = source;
   const passport = await readPassport(source, subject);
   // A counterfeiter could otherwise send the proof of a sound unit along with a link to a cloned one.

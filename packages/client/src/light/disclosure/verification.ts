@@ -3,6 +3,7 @@
 import { isValidatorKey } from "@touchmark/consensus";
 import {
   addNanos,
+  concatBytes,
   Duration,
   equalBytes,
   type Hasher,
@@ -15,12 +16,14 @@ import {
 import {
   decodeEntry,
   followSetChanges,
+  isNodeFailure,
   type LightCrypto,
+  type LightOptions,
   offlineError,
-  PORTABLE_CRYPTO,
   type Proven,
   TrustedSet,
   type TrustPoint,
+  verifySavedFile,
 } from "@touchmark/light";
 import {
   type Channel,
@@ -38,9 +41,10 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
-import { ApiError, ClientError, InputError } from "../../errors.ts";
+import { ClientError, InputError } from "../../errors.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
 import { isOutdated, proveKnownVersion } from "../known-version.ts";
+import { LightClient, withDefaults } from "../light-client.ts";
 import { provenName } from "../participant-names.ts";
 import type { PassportSource } from "../passport-source.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
@@ -48,6 +52,7 @@ import { ExcerptReader, isUnproven, unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";
 import {
   type DisclosureExtra,
+  type DisclosureProof,
   EVIDENCE_BYTES_MAX,
   type Evidence,
   parseDisclosureProof,
@@ -181,13 +186,11 @@ export async function verifyEvidence(
   };
 }
 
-/** Verifies the parsed JSON of a proof file, offline. `trusted` belongs to the main chain. Throws UNPROVEN. */
-export async function verifyDisclosureProof(
+async function verifyOffline(
   trusted: TrustPoint,
-  json: unknown,
-  crypto: LightCrypto = PORTABLE_CRYPTO,
-): Promise<VerifiedDisclosure> {
-  const proof = parseDisclosureProof(json);
+  proof: DisclosureProof,
+  crypto: LightCrypto,
+): Promise<{ readonly verified: VerifiedDisclosure; readonly anchoredKeys: readonly Uint8Array[] }> {
   const { chainId, changes, main } = proof;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const set = new TrustedSet(trusted, crypto);
@@ -197,11 +200,55 @@ export async function verifyDisclosureProof(
   if (isRejection(signed)) throw unproven(`the main chain's validators did not sign it (${signed})`);
   const { hasher } = crypto;
   const { read } = new ExcerptReader(hasher, main.finality.stateRoot, main.entries);
-  return await verifyEvidence({ chain: { chainId, hasher }, read }, proof, proof.evidence, crypto);
+  const state = { chain: { chainId, hasher }, read };
+
+  const verified = await verifyEvidence(state, proof, proof.evidence, crypto);
+  const { anchor } = await readChannel(state, proof.channel);
+  return { verified, anchoredKeys: anchor.validators };
 }
 
-function isNodeFailure(error: unknown): boolean {
-  return error instanceof ClientError || error instanceof ApiError;
+/** The read is proven, so the first witness that answers is enough. */
+async function readCurrentChannel(clients: readonly LightClient[], id: Id<"chan">): Promise<KnownChannel> {
+  let failure: unknown;
+  for (const client of clients) {
+    try {
+      return await readChannel(client, id);
+    } catch (error) {
+      if (!isNodeFailure(error)) throw error;
+      failure = error;
+    }
+  }
+  throw failure;
+}
+
+/**
+ * Verifies the parsed JSON of a proof file. `trusted` belongs to the main chain. It works offline, unless the
+ * main chain's signers have retired (N-163). Throws UNPROVEN, SIGNERS_RETIRED or CHANNEL_SIGNERS_RETIRED.
+ */
+export async function verifyDisclosureProof(
+  trusted: TrustPoint,
+  json: unknown,
+  options: LightOptions = {},
+): Promise<VerifiedDisclosure> {
+  const complete = withDefaults(options);
+  const proof = parseDisclosureProof(json);
+  const file = {
+    subject: "disclosure",
+    verify: (point: TrustPoint) => verifyOffline(point, proof, complete),
+    certificates: () => [proof.main.finality],
+  };
+
+  const { contents, confirmedBy } = await verifySavedFile(trusted, file, complete);
+  const { verified, anchoredKeys } = contents;
+  if (confirmedBy === undefined) return verified;
+
+  // The witnesses confirm only the main chain's state. Retired keys of the channel could pair it with any record.
+  const clients = confirmedBy.map((url) => new LightClient(complete.witnessAt(url), trusted, complete));
+  const { id, record, anchor } = await readCurrentChannel(clients, proof.channel);
+  const isStillAnchored = equalBytes(concatBytes(...anchoredKeys), concatBytes(...anchor.validators));
+  if (!isStillAnchored) throw new ClientError("CHANNEL_SIGNERS_RETIRED", "disclosure");
+
+  return { ...verified, channel: summaryOf(id, record) };
 }
 
 /** Otherwise a seller could hide a published recall by handing over an older proof file. */

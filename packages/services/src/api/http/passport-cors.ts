@@ -9,6 +9,7 @@ import {
   getProof,
   getThread,
   LEDGER_VERSION_HEADER,
+  listBlocks,
   listSetChanges,
   UPGRADE_HEADER,
 } from "@touchmark/api";
@@ -16,7 +17,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Route } from "../router.ts";
 
 const PASSPORT_PATHS: ReadonlySet<string> = new Set(
-  [getProof, listSetChanges, getThread, getPiece, getFileContent].map((it) => it.path),
+  [getProof, listSetChanges, listBlocks, getThread, getPiece, getFileContent].map((it) => it.path),
 );
 const EXPOSED_HEADERS = ["retry-after", LEDGER_VERSION_HEADER, UPGRADE_HEADER].join(", ");
 const ALLOW_ORIGIN = "access-control-allow-origin";

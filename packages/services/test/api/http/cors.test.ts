@@ -57,3 +57,12 @@ test("N-255 an unlisted origin reads public proofs, but no private proof even in
   expect(await prove(balance, { origin: SHOP })).toEqual([200, SHOP]);
   expect(await prove(balance, {})).toEqual([200, null]);
 });
+
+test("N-255 N-163 an unlisted origin reads a witness's state roots in members mode", async () => {
+  const { url, loop } = await startNode({ access: "members" });
+  await loop.commit();
+
+  const response = await fetch(`${url}/v1/blocks?before=2&limit=1`, { headers: { origin: OTHER } });
+  expect([response.status, response.headers.get(ALLOWED)]).toEqual([200, "*"]);
+  expect(await response.json()).toMatchObject({ items: [{ height: 1, stateRoot: expect.any(String) }] });
+});
