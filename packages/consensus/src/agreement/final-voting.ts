@@ -76,6 +76,9 @@ export class FinalVoting {
     const { body: executed } = instance;
     const body = executed ?? instance.speculation?.body;
     if (body === undefined) return;
+    // P-15: a second root from the same validator could complete a second certificate for this height.
+    if (instance.hasSignedOtherThan(body)) return;
+
     if (this.mayVoteInView(instance, body)) {
       if (executed === undefined) this.beforeEarlyFinal();
       this.sign(instance, body, state.view);
@@ -123,8 +126,9 @@ export class FinalVoting {
     this.persistCommitCertificate(instance);
     const vote = view === undefined || !state.rules.agreement.namesViewInFinal ? body : { ...body, view };
     const signature = state.signer.sign(finalVoteDigest(state.chain, vote));
-    instance.recordFinal(view);
-    state.out.persistAndBroadcast({ kind: "final", ...vote, validator: state.self, signature });
+    const message = { kind: "final", ...vote, validator: state.self, signature } as const;
+    instance.recordFinal(message);
+    state.out.persistAndBroadcast(message);
   }
 
   /** K-5: others can finalize with this replica's vote, so a recovery needs proof that the height was committed. */

@@ -17,7 +17,7 @@ import type {
   Signer,
   Vote,
 } from "../protocol/messages.ts";
-import { isSameState } from "./state-split.ts";
+import { contradicts, isSameState } from "./state-split.ts";
 
 export interface Proposal {
   readonly message: MessageOf<"preprepare">;
@@ -54,6 +54,8 @@ export class Instance {
   /** The view of this replica's last FINAL with a view, and whether it has sent one without (P-7). */
   finalSentIn: View | undefined;
   hasSentPlainFinal = false;
+  /** P-15: every FINAL that this replica has signed here, also before a restart. */
+  private readonly ownFinals: Final[] = [];
 
   constructor(height: Height) {
     this.height = height;
@@ -72,9 +74,23 @@ export class Instance {
     else this.committedIn = view;
   }
 
-  recordFinal(view: View | undefined): void {
-    if (view === undefined) this.hasSentPlainFinal = true;
-    else this.finalSentIn = view;
+  recordFinal(vote: Final): void {
+    this.ownFinals.push(vote);
+    if (vote.view === undefined) this.hasSentPlainFinal = true;
+    else this.finalSentIn = vote.view;
+  }
+
+  /** P-15: whether this replica has already signed another result for the same block. */
+  hasSignedOtherThan(result: FinalBody): boolean {
+    return this.ownFinals.some((it) => contradicts(it, result));
+  }
+
+  /** P-15: whether the current result allows this replica to resend its FINAL. A restart leaves no result. */
+  confirms(vote: Final): boolean {
+    if (this.body !== undefined) return !contradicts(vote, this.body);
+
+    const speculated = this.speculation?.body;
+    return speculated !== undefined && isSameState(vote, speculated);
   }
 
   get hasSentFinal(): boolean {

@@ -22,6 +22,7 @@ interface LastResponse {
 interface ResendContext {
   readonly state: ReplicaState;
   readonly clocks: PeerClocks;
+  readonly instances: Instances;
   readonly views: Pick<ViewChanger, "accepted" | "ownNewView" | "ownViewChange">;
 }
 
@@ -33,6 +34,8 @@ export class Resend {
   private readonly context: ResendContext;
   /** This replica's votes and proposals for heights that are not yet final, by kind and height. */
   private readonly votes = new Map<string, { readonly height: number; readonly message: Message }>();
+  /** P-15: the FINALs that the last retransmission skipped, and that no result has confirmed since. */
+  private withheld: MessageOf<"final">[] = [];
   private newestBatch: LaneBatch | undefined;
   private lastAt: Nanos;
   private recheckAt: bigint | undefined;
@@ -70,6 +73,8 @@ export class Resend {
 
   tick(isBusy: () => boolean): boolean {
     const { state } = this.context;
+    this.retryWithheld();
+
     if (state.now < this.nextAt) return false;
     const { resendInterval } = state.params;
     const before = state.now - resendInterval;
@@ -100,7 +105,9 @@ export class Resend {
   private retransmit(): void {
     const { state } = this.context;
     const { isResent, repeatsNewView } = state.rules.agreement;
-    for (const { message } of this.votes.values()) if (isResent(message.kind)) state.out.broadcast(message);
+    this.withheld = [];
+    for (const { message } of this.votes.values()) if (isResent(message.kind)) this.resendVote(message);
+
     const finality = state.newestFinality;
     if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
     if (state.observing) return;
@@ -112,6 +119,21 @@ export class Resend {
       state.out.broadcast(ownNewView);
     if (this.newestBatch !== undefined && isResent("batch"))
       state.out.broadcast({ kind: "batch", batch: this.newestBatch });
+  }
+
+  /** P-15: another program may have signed a FINAL before a rollback. Such votes would halt the others again. */
+  private resendVote(vote: Message): void {
+    const { state, instances } = this.context;
+    const isUnconfirmed = vote.kind === "final" && instances.find(vote.height)?.confirms(vote) !== true;
+    if (isUnconfirmed) this.withheld.push(vote);
+    else state.out.broadcast(vote);
+  }
+
+  /** A withheld FINAL does not wait for the next interval, which is also the view timeout. */
+  private retryWithheld(): void {
+    for (const vote of this.withheld.splice(0)) {
+      if (vote.height > this.context.state.highestFinalHeight) this.resendVote(vote);
+    }
   }
 
   /** S-7: pings measure clock offsets. On an idle network they also reveal peers that are behind. */
@@ -178,6 +200,7 @@ export class Resend {
   /** E-1: retransmits at once in a new epoch, so that peers can reply if that epoch has also ended. */
   reset(): void {
     this.votes.clear();
+    this.withheld = [];
     this.lastAt = Nanos.of(0n);
     this.isNewEpoch = true;
   }

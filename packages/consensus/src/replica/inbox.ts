@@ -123,6 +123,9 @@ export class Inbox {
         this.checkSenderProgress(from, message.height, message.view);
         return this.context.voting.onVote(message);
       case "final": {
+        // P-15: no correct replica relays a FINAL, and its signer may have abandoned it.
+        if (this.state.committee.indexOf(from) !== message.validator) return false;
+
         const isCounted = this.checkSenderProgress(from, message.height, undefined);
         const isQuorum = isCounted && this.context.delivery.onFinal(message);
         this.context.delivery.compare(message);

@@ -213,7 +213,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     const { voting, views } = this;
 
     this.proposer = new Proposer({ state, lanes, instances, open, requests, delivery, voting, views });
-    this.resend = new Resend({ state, clocks, views });
+    this.resend = new Resend({ state, clocks, instances, views });
     this.stragglers = new Stragglers({ state, instances });
     const { proposer, resend } = this;
 

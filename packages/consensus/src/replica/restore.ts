@@ -247,7 +247,7 @@ export class WalRecovery {
         instances.at(message.height).committedIn = message.view;
         break;
       case "final":
-        instances.at(message.height).recordFinal(message.view);
+        instances.at(message.height).recordFinal(message);
         break;
       case "viewChange":
         views.ownViewChange = message;

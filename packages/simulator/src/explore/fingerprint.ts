@@ -61,6 +61,7 @@ const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   "snapshotFetch",
   "members",
   "now",
+  "ownFinals",
   "params",
   "persisted",
   "rules",
