@@ -125,9 +125,9 @@ export class Delivery {
     return true;
   }
 
-  private halt(diagnosis: string): false {
+  private halt(diagnosis: string, finality?: FinalityCertificate): false {
     this.context.state.halted = true;
-    this.context.state.out.halt(diagnosis);
+    this.context.state.out.halt(diagnosis, finality);
     return false;
   }
 
@@ -338,7 +338,7 @@ export class Delivery {
     const { finality, height } = instance;
     const body = instance.body ?? this.finalBodyAt(height);
     if (finality === undefined || body === undefined) return;
-    if (!isSameState(body, finality)) this.halt(splitDiagnosis(body, finality));
+    if (!isSameState(body, finality)) this.halt(splitDiagnosis(body, finality), finality);
     if (state.halted) instance.finality = undefined;
   }
 

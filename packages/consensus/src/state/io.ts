@@ -148,7 +148,12 @@ export type Effect =
   | { readonly kind: "evidence"; readonly against: ValidatorKey; readonly evidence: MessageOf<"evidence"> }
   | { readonly kind: "observe"; readonly event: ReplicaEvent }
   /** The replica has stopped permanently because its state or WAL contradicts what a quorum signed. */
-  | { readonly kind: "halt"; readonly diagnosis: string };
+  | {
+      readonly kind: "halt";
+      readonly diagnosis: string;
+      /** P-3: the certificate that contradicts this replica's result, if that is the cause. */
+      readonly finality?: FinalityCertificate | undefined;
+    };
 
 /** A request that a host can serve from its archive. */
 export type ArchiveRequest = MessageOf<"getBlock"> | MessageOf<"getBatches"> | MessageOf<"getCut">;
@@ -225,7 +230,7 @@ export class Outbox {
     this.effects.push({ kind: "observe", event });
   }
 
-  halt(diagnosis: string): void {
-    this.effects.push({ kind: "halt", diagnosis });
+  halt(diagnosis: string, finality?: FinalityCertificate): void {
+    this.effects.push({ kind: "halt", diagnosis, finality });
   }
 }

@@ -335,6 +335,10 @@ export class TouchmarkNode {
       signer,
       hasher,
       transport,
+      certificates: {
+        contradictingFinality: () => loop.contradictingFinality,
+        isValid: (finality) => loop.isValidFinality(finality),
+      },
       admit: (peers) => this.peerManager.admit(peers),
       isBanned: (peer) => this.peerManager.isBanned(peer),
       fault: (from, fault) => this.peerManager.fault(from, fault),

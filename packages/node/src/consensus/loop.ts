@@ -137,6 +137,8 @@ export class ConsensusLoop {
   viewChanges: readonly ObservedViewChange[] = [];
   /** The height of the latest checkpoint that is durable together with its state, or zero. */
   checkpointHeight = 0;
+  /** N-538: the certificate for another result that has halted the replica, if any. */
+  contradictingFinality: FinalityCertificate | undefined;
   private readonly ownKey: PeerKey;
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
@@ -287,6 +289,12 @@ export class ConsensusLoop {
       committees.leaderFor(message),
     );
     return committee() === used ? code : this.verifyInPool(message, bytes);
+  }
+
+  /** Whether a certificate is valid, by the validators that this node knows for its epoch. */
+  async isValidFinality(finality: FinalityCertificate): Promise<boolean> {
+    const message = { kind: "finality", finality } as const;
+    return (await this.verifyInPool(message, encode(messageSchema, message))) === undefined;
   }
 
   /** M-5: only the replica may see such a message, to tell the sender that it is behind. */
@@ -448,6 +456,7 @@ export class ConsensusLoop {
         break;
       case "halt":
         this.stop();
+        this.contradictingFinality ??= effect.finality;
         listener.halted(effect.diagnosis);
         break;
       default:

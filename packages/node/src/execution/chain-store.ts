@@ -13,7 +13,6 @@ import {
   type AppliedBlock,
   type BuildListener,
   chainSpace,
-  channelLink,
   ledgerHead,
   type OpenOptions,
   SINGLETON_KEY,
@@ -49,7 +48,7 @@ import {
   UNORDERED_BODIES_MAX,
 } from "./tables.ts";
 import { readLocation } from "./transaction-index.ts";
-import { readUndoWrites, undoWrites } from "./undo-records.ts";
+import { postponeExpiry, readValuesAt, undoWrites } from "./undo-records.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
 
 export interface ChainStoreOptions {
@@ -110,7 +109,6 @@ export class ChainStore implements ArchiveStore {
   private readonly store: BufferedStore;
   private readonly start: ChainGenesis;
   private readonly keepsHistory: boolean;
-  private readonly isChannel: boolean;
   private latestOutcome: OutcomeRecord | undefined;
   /**
    * N-115: if history was switched off, marks it as ended. This is written only with the next block, so an
@@ -147,7 +145,6 @@ export class ChainStore implements ArchiveStore {
     state.requestSave();
     this.start = start;
     this.keepsHistory = keepsHistory;
-    this.isChannel = viewOf(store).get(channelLink, SINGLETON_KEY) !== undefined;
     this.first = firstStoredHeight(store);
     this.firstLanes = readRecord(store, tables.firstLanes, SINGLETON_KEY);
     logs.blocks.firstHeight = this.first;
@@ -206,19 +203,22 @@ export class ChainStore implements ArchiveStore {
 
   append(executed: ExecutedBlock): void {
     const { applied, outcome } = executed;
+    const expiry = postponeExpiry(this.store, outcome.height, applied.expiredRecent);
     const writes = this.appendToLog(executed).concat(
       this.keepsHistory ? historyWrites(this.store, outcome.height, applied.writes) : this.endOfHistory,
-      this.isChannel ? undoWrites(this.store, outcome.height, applied.writes) : [],
+      undoWrites(this.store, outcome.height, applied.writes),
+      expiry.writes,
       this.setChange(outcome),
     );
-    this.state.write(applied, writes);
+    this.state.write({ ...applied, expiredRecent: expiry.deletable }, writes);
     this.latestOutcome = outcome;
     this.endOfHistory = [];
   }
 
-  /** N-453: the entries that a block changed, with their previous values. Only a channel's last blocks have them. */
-  replacedValues(height: Height): readonly Write[] | undefined {
-    return readUndoWrites(this.store, height);
+  /** N-453: the values at an earlier height of the entries that have changed since. Only the last heights have them. */
+  valuesAt(height: Height): ReadonlyMap<string, Write> | undefined {
+    if (height >= this.height || !this.hasOutcome(height)) return undefined;
+    return readValuesAt(this.store, height, this.height);
   }
 
   /** N-407: stores a block that an imported state already includes. Call in ascending order, before `append`. */

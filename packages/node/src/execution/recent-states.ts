@@ -2,15 +2,16 @@
  * N-453: a channel's node can return to the states of its last few heights. Members that withhold their FINAL votes
  * can leave it with executed blocks that have no certificate, and it must still prove its money (H-17).
  */
-import { bytesToKey, equalBytes, Height } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Height } from "@touchmark/core";
 import {
   allEntries,
   buildTree,
+  channelLink,
+  SINGLETON_KEY,
   proveEntry,
   type Reader,
   TreeCommitment,
   viewOf,
-  type Write,
 } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
@@ -36,7 +37,9 @@ export class RecentStates {
 
   /** Undefined if the node cannot return to this height. The tree must not include a speculative block. */
   prove(keys: readonly Uint8Array[], height: Height): readonly EntryProof[] | undefined {
-    const previous = this.valuesAt(height);
+    // On the main chain, any client could otherwise make a stalled node undo large blocks for each request.
+    const isChannel = viewOf(this.store.state.store).get(channelLink, SINGLETON_KEY) !== undefined;
+    const previous = isChannel ? this.store.valuesAt(height) : undefined;
     if (previous === undefined) return undefined;
 
     const { state, path } = this.store;
@@ -60,22 +63,6 @@ export class RecentStates {
     } finally {
       tree.undo();
     }
-  }
-
-  /** The values at this height of the entries that later blocks have changed. */
-  private valuesAt(height: Height): ReadonlyMap<string, Write> | undefined {
-    const { store } = this;
-    if (height >= store.height || !store.hasOutcome(height)) return undefined;
-
-    // The oldest record of a key has its value at `height`, so it comes last.
-    const values = new Map<string, Write>();
-    for (let later = store.height; later > height; later = Height.of(later - 1)) {
-      const previous = store.replacedValues(later);
-      if (previous === undefined) return undefined;
-
-      for (const entry of previous) values.set(bytesToKey(entry.key), entry);
-    }
-    return values;
   }
 
   /** T-18: a rotation discards the tree of the old secret. Building it again reads every entry once. */

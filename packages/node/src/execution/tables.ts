@@ -186,7 +186,7 @@ export const tables = {
   },
   /** N-115: the lowest height whose state can be read. */
   earliestState: { name: "earliest state", number: 0x800f, key: chainSpace.key, value: Height.schema },
-  /** N-453: in a channel, the values that each recent block replaced. Undefined if the entry did not exist. */
+  /** N-453, N-731: the values that each recent block replaced. Undefined if the entry did not exist. */
   undo: {
     name: "undo record",
     number: 0x8080,
@@ -196,6 +196,13 @@ export const tables = {
       1,
       UNDO_CHUNK_ENTRIES,
     ),
+  },
+  /** N-731: the heights whose lists of recent transactions expired in each recent block, and are still stored. */
+  expiredLists: {
+    name: "expired lists",
+    number: 0x8081,
+    key: Height.schema,
+    value: list(Height.schema, 1, COUNT_MAX),
   },
 } as const;
 

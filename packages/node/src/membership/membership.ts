@@ -37,6 +37,7 @@ import { ConfiguredPeers } from "./configured-peers.ts";
 import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
 import { CHANGES_REQUEST, MissedChanges } from "./missed-changes.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
+import { PeerResults, type PeerResultsOptions, RESULTS_REQUEST } from "./peer-results.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
 import { OWN_VERSION, type PeerVersion, PeerVersions, VERSION_REQUEST } from "./peer-versions.ts";
 import { ReplacementKeys } from "./replacement-keys.ts";
@@ -52,6 +53,7 @@ export const MEMBER_REQUESTS: readonly string[] = [
   DIAL_BACK_REQUEST,
   DIRECTORY_REQUEST,
   LANE_REQUEST,
+  RESULTS_REQUEST,
   VERSION_REQUEST,
 ];
 
@@ -72,6 +74,7 @@ export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" |
   admit(peers: readonly PeerAddress[]): void;
   readonly guard: SigningGuard;
   readonly clock: Clock;
+  readonly certificates: Pick<PeerResultsOptions, "contradictingFinality" | "isValid">;
   /** Called when this node's key becomes that of a joining or active validator. */
   onBecameMember(): void;
   /** Whether this node would adopt a snapshot of this height. */
@@ -87,6 +90,7 @@ export class Membership {
   readonly configured: ConfiguredPeers;
   readonly missed: MissedChanges;
   readonly witnesses: Witnesses;
+  readonly results: PeerResults;
   private readonly members: PeerSet;
   private readonly followers: FollowerSet;
   private readonly versions: PeerVersions;
@@ -103,6 +107,12 @@ export class Membership {
     this.options = options;
     this.versions = new PeerVersions(executor.ledger, (...request) => transport.request(...request));
     this.dialBack = new DialBackServer(transport);
+    this.results = new PeerResults({
+      ...options.certificates,
+      ownKey: key,
+      reader: executor.reader,
+      request: (...request) => transport.request(...request),
+    });
     const { view } = executor.reader;
     const keys = { chainId: executor.chainId, hasher, verifier: nativeVerifier, signer };
     const forks = readForks(home.paths);
@@ -243,6 +253,12 @@ export class Membership {
     return isRejection(from) ? Promise.reject(new Error("malformed request")) : this.configured.serve(from);
   }
 
+  /** N-538: followers see only final results. */
+  private serveResults(from: PeerKey, body: Uint8Array): Promise<Uint8Array> {
+    const isMember = this.currentMembers.some((it) => equalBytes(it, from));
+    return isMember ? this.results.serve(body) : Promise.reject(new Error("the peer is not a member"));
+  }
+
   setConfiguredPeers(peers: readonly ConfiguredPeer[]): void {
     this.configured.replace(peers);
     this.members.admit();
@@ -305,6 +321,7 @@ export class Membership {
         if (name === CONFIRM_REQUEST) return this.witnesses.serve(body);
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
+        if (name === RESULTS_REQUEST) return this.serveResults(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve());
         if (name === LANE_REQUEST)
           return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));

@@ -55,7 +55,7 @@ const SETUP_ERRORS = {
   REPLAY_BASE_MISSING:
     "No state is available to replay blocks from. Pass a snapshot within the stored block range with --snapshot.",
   ACTIVATION_SNAPSHOT_MISSING:
-    "This node has no snapshot of its ledger version to execute blocks from. Start the node, which exports one. Or pass the file in another node's data/snapshots with --snapshot. If this node stopped before that file's height, or no node has one, run `repair` with the previous release: previous/bin/touchmark-node in the release archive.",
+    "This node has no snapshot of its ledger version to execute blocks from. After a split, run `rollback` without --to, which needs none. Otherwise start the node, which exports one. Or pass the file in another node's data/snapshots with --snapshot. If this node stopped before that file's height, or no node has one, run `repair` with the previous release: previous/bin/touchmark-node in the release archive.",
   EARLIER_STATE:
     "The data has an earlier ledger version. Nothing was changed. Run the command with a release of that version, or install the release archive, which also contains the previous version.",
   INDEX_UNCHECKED:
@@ -136,7 +136,7 @@ const NETWORK_ERRORS = {
 
 const HALTED_ERRORS = {
   STATE_DIVERGED:
-    "Local execution differs from the agreed result. Keep the data directory and investigate before restarting.",
+    "Local execution differs from the agreed result. Keep the data directory, and follow docs/guide/split-recovery.md.",
   MODULE_REQUIRED:
     "The channel runs a custom module that this node cannot load. Get its package from another member, install it with `touchmark channel module install`, and start the node again.",
   UPGRADE_REQUIRED:

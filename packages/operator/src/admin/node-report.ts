@@ -2,6 +2,8 @@
 import { type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
   boolean,
+  digestSchema,
+  Height,
   equalBytes,
   integer,
   list,
@@ -15,6 +17,7 @@ import {
 } from "@touchmark/core";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { SETTING_NAMES } from "@touchmark/node/config/settings";
+import { UNDO_HEIGHTS } from "@touchmark/node/execution/undo-records";
 import { dialBackResult, requestDialBack } from "@touchmark/node/p2p/dial-back";
 import { chainSpace, SINGLETON_KEY, TRADE_GAP_CODES, type TradeGap, tradeGap } from "@touchmark/state";
 
@@ -53,6 +56,18 @@ export const nodeReport = tuple({
   banned: list(shortText, 0, BANS_MAX),
   /** `result` is absent if the peer did not respond. */
   dialBacks: list(tuple({ key: validatorKey, result: optional(dialBackResult) }), 0, DIAL_BACK_PEERS_MAX),
+  /** N-538: the results of this node and the validators for the heights that are not final here. */
+  unfinalHeights: list(
+    tuple({
+      height: Height.schema,
+      roots: list(tuple({ key: validatorKey, stateRoot: digestSchema }), 1, PEERS_MAX),
+      certifiedRoot: optional(digestSchema),
+    }),
+    0,
+    UNDO_HEIGHTS,
+  ),
+  /** The time of the first block that this node has executed, and that is not final. */
+  unfinalSince: optional(Nanos.schema),
 });
 export type NodeReport = ValueOf<typeof nodeReport>;
 
@@ -62,11 +77,10 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
   const { currentMembers } = node.membership;
   const isMember = (key: PeerKey) => Number(currentMembers.some((it) => equalBytes(it, key)));
   const peers = transport.peers.map((it) => it.key).toSorted((a, b) => isMember(b) - isMember(a));
-  const dialBacks = await Promise.all(
-    peers
-      .slice(0, DIAL_BACK_PEERS_MAX)
-      .map(async (key) => ({ key, result: await requestDialBack(transport, key) })),
-  );
+  const dialling = peers
+    .slice(0, DIAL_BACK_PEERS_MAX)
+    .map(async (key) => ({ key, result: await requestDialBack(transport, key) }));
+  const [dialBacks, unfinal] = await Promise.all([Promise.all(dialling), unfinalResultsOf(node)]);
   const [uid, gid] = [process.getuid?.(), process.getgid?.()];
   return {
     version: REPORT_VERSION,
@@ -87,5 +101,21 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
     absentPeers: transport.absentPeers,
     banned: peerManager.report.bans.map((it) => it.target),
     dialBacks,
+    ...unfinal,
+  };
+}
+
+async function unfinalResultsOf(
+  node: TouchmarkNode,
+): Promise<Pick<NodeReport, "unfinalHeights" | "unfinalSince">> {
+  const firstUnfinal = () => Height.of(node.status().finalHeight + 1);
+  const validators = node.protocol.loop.committees.current.keys;
+  const compared = await node.membership.results.compare(validators, firstUnfinal());
+
+  // A running chain has finalized more heights meanwhile.
+  const first = firstUnfinal();
+  return {
+    unfinalHeights: compared.filter((it) => it.height >= first),
+    unfinalSince: node.executor.reader.block(first)?.horizon,
   };
 }

@@ -12,12 +12,14 @@ import {
   tableKey,
   tables,
 } from "@touchmark/node/execution/tables";
+import { readValuesAt } from "@touchmark/node/execution/undo-records";
 import { syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress, withProgress } from "@touchmark/node/runtime/progress";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
-import { LevelStore } from "@touchmark/node/storage/level-store";
-import { headOf, LEDGER_VERSION, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
+import { LevelStore, openState } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { headOf, headWrite, listKey, type StateHead, toStateRoot, LEDGER_VERSION, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
 import { findActivationSnapshot } from "./activation-snapshot.ts";
 import { BlockChecker, type HeightRange, rangeOf } from "./block-checks.ts";
 import { copyChain, linkClosedSegments } from "./copy-history.ts";
@@ -29,7 +31,8 @@ const BATCH_WRITES_MAX = 256;
 
 export interface RollbackOptions {
   readonly home: string;
-  readonly to: Height;
+  /** Undefined stands for the last final height. */
+  readonly to: Height | undefined;
   /** A snapshot file to replay from if early blocks have been pruned. */
   readonly snapshot: string | undefined;
 }
@@ -67,27 +70,80 @@ export async function rollback(options: RollbackOptions): Promise<RollbackResult
 async function createEarlierCopy(
   chain: StoppedChain,
   directory: string,
-  { home, to, snapshot }: RollbackOptions,
+  options: RollbackOptions,
+): Promise<RollbackResult> {
+  const { source } = chain;
+  const from = headOf(source)?.height ?? Height.of(0);
+  if (options.to !== undefined) return await replayInto(chain, directory, { ...options, from, to: options.to });
+
+  const head = lastFinalHead(chain, from);
+  const to = head.height;
+  const previous = readValuesAt(source, to, from);
+  if (previous === undefined) return await replayInto(chain, directory, { ...options, from, to });
+
+  await copyChecked(source, directory);
+
+  // The abandoned program may have accepted other transactions than the chosen one will.
+  const lists = heightsAbove(to, from).map((height) => ({ key: listKey(height), value: undefined }));
+  await writeInBatches(directory, [...previous.values(), ...lists, headWrite(head)]);
+  await writeInBatches(directory, resultDeletions(chain, to, from));
+  await checkState(chain, directory);
+  syncTree(directory);
+  return { from, to, checked: undefined, executed: undefined };
+}
+
+/** The highest executed height that has a certificate, and the certified root. */
+function lastFinalHead({ source, start }: StoppedChain, from: Height): StateHead {
+  for (let height = from; height > 0; height = Height.of(height - 1)) {
+    const finality = readRecord(source, tables.finalities, height);
+    if (finality !== undefined) return { height, root: toStateRoot(finality.stateRoot) };
+  }
+  return { height: Height.of(0), root: toStateRoot(start.genesis.stateRoot) };
+}
+
+function heightsAbove(lower: Height, upper: Height): readonly Height[] {
+  return Array.from({ length: upper - lower }, (_, offset) => Height.of(lower + 1 + offset));
+}
+
+/** Throws unless the entries have the root that the state's head names. */
+async function checkState({ start }: StoppedChain, path: string): Promise<void> {
+  const store = await LevelStore.open({ path });
+  try {
+    openState(nodeLedger, start.chain, store);
+  } finally {
+    await store.close();
+  }
+}
+
+async function copyChecked(source: StoppedChain["source"], directory: string): Promise<void> {
+  // The copy would give a damaged table valid checksums.
+  checkAllFiles(source.path);
+  linkClosedSegments(source.path, directory);
+  await copyChain(source.path, directory);
+}
+
+/** Computes the state of the target height again, by executing the blocks up to it. */
+async function replayInto(
+  chain: StoppedChain,
+  directory: string,
+  { home, from, to, snapshot }: RollbackOptions & Pick<RollbackResult, "from" | "to">,
 ): Promise<RollbackResult> {
   const { source } = chain;
   requireOwnVersion(source);
-  const from = headOf(source)?.height ?? Height.of(0);
   if (to > from)
     throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
   await checkTarget(chain, to, snapshot);
-  // The copy would give a damaged table valid checksums.
-  checkAllFiles(source.path);
+  await copyChecked(source, directory);
   const replay = await startReplay(chain, snapshot, to);
   try {
     const base = replay.height;
     checkEarlierBlocks(chain, replay);
-    linkClosedSegments(source.path, directory);
-    await copyChain(source.path, directory);
     while (replay.height < to) {
       replayNextBlock(chain, replay);
       reportProgress("Executing blocks", replay.height - base, to - base);
     }
-    await writeInBatches(directory, changesOf(chain, replay, from));
+    await writeInBatches(directory, diffStates(source, replay.store));
+    await writeInBatches(directory, resultDeletions(chain, to, from));
     syncTree(directory);
     return { from, to, checked: rangeOf(firstStoredHeight(source), base), executed: rangeOf(base + 1, to) };
   } finally {
@@ -149,10 +205,8 @@ function* historyDeletions(source: StoppedChain["source"], to: Height): Iterable
     if (decodeTableKey(history, key, source.path).height > to) yield { key, value: undefined };
 }
 
-/** Restores the replay's state, and deletes the later results. Certificates and archived batches are kept. */
-function* changesOf({ source, blocks }: StoppedChain, replay: Replay, from: Height): Iterable<Write> {
-  const to = replay.height;
-  yield* diffStates(source, replay.store);
+/** Deletes the results above the height `to`. Certificates and archived batches are kept. */
+function* resultDeletions({ source, blocks }: StoppedChain, to: Height, from: Height): Iterable<Write> {
   for (let height = to + 1; height <= from; height++) {
     yield* rollbackWrites(blocks, Height.of(height));
     reportProgress("Removing blocks", height - to, from - to);

@@ -22,12 +22,14 @@ import { checkPorts } from "./port-check.ts";
 import { checkSecret } from "./secret-check.ts";
 import { checkServices } from "./service-check.ts";
 import { checkSigner } from "./signer-check.ts";
+import { checkSplit } from "./split-check.ts";
 import { type Check, examine, type Sources, type Subject } from "./subject.ts";
 import { checkTls } from "./tls-check.ts";
 import { checkTrade } from "./trade-check.ts";
 
 const CHECKS: Readonly<Record<string, Check>> = {
   node: checkNode,
+  split: checkSplit,
   services: checkServices,
   config: checkConfig,
   permissions: checkPermissions,

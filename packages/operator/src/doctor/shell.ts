@@ -71,6 +71,11 @@ export class Shell {
     return this.isService ? [this.asRoot("journalctl -u touchmark -n 50 --no-pager")] : [];
   }
 
+  /** Stops the service before the command. The operator stops a node that is no service by hand. */
+  whileStopped(command: string): readonly string[] {
+    return this.isService ? [this.asRoot("systemctl stop touchmark"), command] : [command];
+  }
+
   andReload(advice: string, ...commands: readonly string[]): Fix {
     return fix(
       advice === "" ? "Reload the node." : `${advice} Then reload the node.`,

@@ -116,6 +116,6 @@ test("N-453 a node proves the state before a block that changed more entries tha
   );
   const height = await loop.commit(holds);
 
-  expect(executor.store.replacedValues(height)?.length).toBeGreaterThan(UNDO_CHUNK_ENTRIES);
+  expect(executor.store.valuesAt(Height.of(height - 1))?.size).toBeGreaterThan(UNDO_CHUNK_ENTRIES);
   expect(executor.proveAll(keys, Height.of(height - 1))).toEqual(before);
 });
