@@ -9,6 +9,7 @@ import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
 import { dashboardSuite } from "./dashboard-suite.ts";
+import { inboxSuite } from "./inbox-suite.ts";
 import {
   caughtUp,
   EVENTUALLY,
@@ -81,6 +82,7 @@ describe("PostgreSQL", () => {
   recallSuite(newPostgres);
   largeListSuite(newPostgres);
   dashboardSuite(newPostgres);
+  inboxSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("CO-18 the index has a renamed part's new name", async () => {
