@@ -23,6 +23,7 @@ test("seeds 1 to 30 have each fault at least six times, every network size, and 
     ...faults.map((it) => it.kind),
     ...down.slice(0, 1).map(() => "outage"),
   ]);
+  kinds.push(...plans.filter((it) => it.splitting.length > 0).map(() => "split"));
   expect(FAULT_KINDS.filter((kind) => kinds.filter((it) => it === kind).length < 6)).toEqual([]);
   expect(new Set(plans.map((it) => it.validators.length))).toEqual(new Set([4, 5, 6, 7]));
   expect(rounds.filter((it) => !mustMakeProgress(it, "main")).length).toBeGreaterThan(20);

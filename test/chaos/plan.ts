@@ -16,7 +16,7 @@ const TIMED_KINDS = [
 ] as const;
 /** Operator procedures, which take as long as the network needs. */
 const PROCEDURE_KINDS = ["lost-disk", "rotate-key", "add-validator", "remove-validator", "upgrade"] as const;
-export const FAULT_KINDS = [...TIMED_KINDS, ...PROCEDURE_KINDS, "outage"] as const;
+export const FAULT_KINDS = [...TIMED_KINDS, ...PROCEDURE_KINDS, "outage", "split"] as const;
 
 type TimedKind = (typeof TIMED_KINDS)[number];
 type ProcedureKind = (typeof PROCEDURE_KINDS)[number];
@@ -74,6 +74,8 @@ export interface Plan {
   readonly channelValidators: readonly string[];
   /** Main-chain hosts that a procedure starts. */
   readonly spares: readonly string[];
+  /** The validators that compute another state root before the first round. Empty in most plans. */
+  readonly splitting: readonly string[];
   readonly rounds: readonly Round[];
 }
 
@@ -96,6 +98,7 @@ const CRASH_KINDS: readonly TimedKind[] = ["kill", "power-cut", "checkpoint-cut"
 /** About as many syncs as a checkpoint takes, from its first flush to the truncation of the WAL. */
 const CUT_SYNC_MAX = 12;
 const SURVIVALS = [0, 0.5, 0.9];
+const SEEDS_PER_SPLIT = 4;
 const OUTAGE_CHANCE = 0.75;
 
 export function toleratedFaults(validators: number): number {
@@ -177,7 +180,11 @@ class Planner {
       const last = this.round(0, false);
       if (last.down.length > 0) rounds.push(last);
     }
-    return { version: 1, seed, validators, followers, channelValidators, spares, rounds };
+
+    // Neither half is a quorum.
+    const hasSplit = faults > 0 && seed % SEEDS_PER_SPLIT === 0;
+    const splitting = hasSplit ? random.shuffle(validators).slice(0, validators.length >> 1).toSorted() : [];
+    return { version: 1, seed, validators, followers, channelValidators, spares, splitting, rounds };
   }
 
   private round(timed: number, hasProcedure: boolean): Round {
@@ -349,4 +356,8 @@ export function describeFault(fault: Fault): string {
   return "durationMs" in fault
     ? `${actionOf(fault)} for ${(fault.durationMs / 1_000).toFixed(1)} s`
     : actionOf(fault);
+}
+
+export function describeSplit({ splitting }: Plan): string {
+  return `make ${splitting.join(", ")} compute another state root, and roll every validator back`;
 }

@@ -1,7 +1,7 @@
 /** The text that `pnpm chaos` prints. */
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describeFault, FAULT_KINDS, mustMakeProgress, type Plan } from "./plan.ts";
+import { describeFault, describeSplit, FAULT_KINDS, mustMakeProgress, type Plan } from "./plan.ts";
 import type { SeedResult } from "./sandbox.ts";
 
 const RECOVERY_TARGET_MS = 10_000;
@@ -72,7 +72,8 @@ export function planText(plan: Plan): string {
       ...round.faults.map((it) => `  at ${seconds(it.afterMs)}: ${describeFault(it)}`),
     ];
   });
-  return [networkText(plan), ...rounds].join("\n");
+  const split = plan.splitting.length > 0 ? [`First: ${describeSplit(plan)}`] : [];
+  return [networkText(plan), ...split, ...rounds].join("\n");
 }
 
 /** CI keeps no files, so this shows the logs of the nodes that the violations name, or else of all nodes. */

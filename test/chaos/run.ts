@@ -14,6 +14,7 @@ import { shell } from "./links.ts";
 import { Network } from "./network.ts";
 import { type Plan, specialNodeOf } from "./plan.ts";
 import { PLANTS } from "./plants.ts";
+import { splitAndRecover } from "./split.ts";
 import { Workload } from "./workload.ts";
 
 assert(
@@ -36,6 +37,7 @@ try {
   network.log(`${network.nodes().length} nodes are running`);
   await workload.start();
   network.log("the clients are running");
+  await splitAndRecover(network, clients);
   for (const round of plan.rounds) await faults.runRound(round);
   await faults.setOutage([]);
   await workload.finish();

@@ -104,6 +104,8 @@ const logIndexEntry = binary(0, 16 * 1024 * 1024);
 export const BATCH_GROUP_SIZE = 32;
 /** N-453: this many entries of the largest size still fit in one encoding (W-1). */
 export const UNDO_CHUNK_ENTRIES = 1_024;
+/** L-13: far more blocks than a chain can make in the few minutes for which their lists are kept. */
+const EXPIRED_LISTS_MAX = 1_048_576;
 export const HEIGHT_BYTES = 8;
 /** The number of the table in `transaction-index.ts`. */
 export const LOCATIONS_TABLE = 0x8036;
@@ -202,7 +204,7 @@ export const tables = {
     name: "expired lists",
     number: 0x8081,
     key: Height.schema,
-    value: list(Height.schema, 1, COUNT_MAX),
+    value: list(Height.schema, 1, EXPIRED_LISTS_MAX),
   },
 } as const;
 

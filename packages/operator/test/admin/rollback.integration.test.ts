@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Digest, must } from "@touchmark/core";
+import { addNanos, type Digest, Duration, HOUR, must } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { SegmentReader } from "@touchmark/node/execution/segment-reader";
@@ -9,7 +9,7 @@ import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { balances, catalog } from "@touchmark/state";
+import { balances, catalog, participants } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { type FullBlock, finalityOf, genesisOf, history } from "../../../services/test/test-chain.ts";
@@ -108,4 +108,52 @@ test("a rollback to the current height repairs corrupt state entries", async () 
   const { commitment, store: repaired } = store.state;
   commitment.entriesOf([...commitment.tree.leaves()], repaired);
   await store.close();
+});
+
+/** A home whose last blocks have no certificate. Returns it with the root of its last block. */
+async function homeFinalAt(all: readonly FullBlock[], finalHeight: number) {
+  const path = join(temporaryDirectory(), "chain");
+  await executeBlocks(path, all.slice(0, finalHeight));
+
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory: true });
+  for (const { block, bodies } of all.slice(finalHeight)) executor.execute(block, bodies);
+  const { root } = executor.store.state.head;
+  await executor.store.close();
+
+  return { home: await homeWith(GENESIS, path), root };
+}
+
+test("N-731 without --to, the blocks that are not final are undone, also if recent transactions expired in them", async () => {
+  const last = must(blocks[26], "a block");
+  const anHourLater = addNanos(last.block.horizon, Duration.of(HOUR));
+  const late = { ...last.block, horizon: anHourLater, timersUntil: anHourLater, transactions: [] };
+  const all = [...blocks.slice(0, 26), { ...last, block: late, bodies: [] }];
+  const { home, root } = await homeFinalAt(all, 24);
+
+  const { out, err } = await run("rollback", "--home", home);
+
+  expect(out, err).toBe(`${JSON.stringify({ from: 27, to: 24 })}\n`);
+  expect(await executeBlocks(homePaths(home).chain, all.slice(24))).toEqual(root);
+});
+
+test("N-731 without --to, a rollback of more blocks than the node can undo executes the chain instead", async () => {
+  const { home } = await homeFinalAt(blocks, 12);
+
+  const { out } = await run("rollback", "--home", home);
+
+  expect(JSON.parse(out)).toEqual({ from: 30, to: 12, executed: { from: 1, to: 12 } });
+});
+
+test("N-731 a rollback changes nothing if the restored state does not match the certificate", async () => {
+  const { home } = await homeFinalAt(blocks, 28);
+  await alter(home, (store) => {
+    const [entry] = store.entries(participants.number);
+    store.write([{ key: must(entry, "a participant").key, value: undefined }]);
+  });
+  const before = await entriesIn(homePaths(home).chain);
+
+  const { err } = await run("rollback", "--home", home);
+
+  expect(err).toContain("STORE_CORRUPT");
+  expect(await entriesIn(homePaths(home).chain)).toEqual(before);
 });

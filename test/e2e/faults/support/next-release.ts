@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { defaultParams } from "@touchmark/consensus";
 import { PREVIOUS_DIRECTORY, type ProgramName } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { bundle } from "../../../../scripts/bundle.ts";
@@ -20,6 +21,8 @@ export const REFUSED_AMOUNT = 7_777;
 export const REMARKS_BYTES = 2_048;
 /** The last three digits of every transaction's time under the consensus rules of the next version. */
 export const TIME_SUFFIX = 7n;
+/** The release `splitsAtPayment` refuses a transfer of this amount, which the current release accepts. */
+export const SPLITTING_AMOUNT = 4_242;
 export const BUG_MESSAGE = "a bug in the new release";
 
 /** If this variable names a step, the node gets SIGKILL there. */
@@ -191,6 +194,23 @@ const LATER: Changes = {
   "later price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 10,"]],
 };
 
+const SPLIT_AT_PAYMENT: Changes = {
+  split: [
+    [
+      TRANSFERS,
+      "money.transfer(ctx, { from, to, currency, amount });",
+      `if (amount === ${SPLITTING_AMOUNT}) refuse("NOT_PERMITTED"); $&`,
+    ],
+  ],
+};
+
+/** The next version, but it executes the block this many heights after its activation with a wrong time. */
+function splitAfterActivation(heights: number): Changes {
+  const isAffected = `${IS_ACTIVATION} - ${heights}`;
+  const input = `{ ...inputOf(block, bodies), horizon: block.horizon - (${isAffected} ? 1n : 0n) }`;
+  return { ...NEXT, split: [[EXECUTOR, APPLY_BLOCK, `const applied = this.engine.applyBlock(${input});`]] };
+}
+
 /** Stops every node in the first block that the release executes. */
 const BUG: Changes = { bug: [[EXECUTOR, APPLY_BLOCK, `throw new Error("${BUG_MESSAGE}"); $&`]] };
 
@@ -198,6 +218,9 @@ const RELEASES = {
   patch: { changes: PATCH },
   next: { changes: NEXT, previous: "patch" },
   faulty: { changes: { ...NEXT, ...BUG }, previous: "patch" },
+  splitsAtPayment: { changes: SPLIT_AT_PAYMENT },
+  splitsAtActivation: { changes: splitAfterActivation(0), previous: "patch" },
+  splitsAtEpochEnd: { changes: splitAfterActivation(defaultParams(1).window), previous: "patch" },
   later: { changes: LATER, previous: "next" },
   laterFaulty: { changes: { ...LATER, ...BUG }, previous: "next" },
 } as const satisfies Record<string, { changes: Changes; previous?: string }>;

@@ -1,0 +1,62 @@
+import type { FinalityCertificate, PeerKey } from "@touchmark/consensus";
+import { type Digest, equalBytes, Height, must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { finalityOf, genesisOf, history } from "../../../services/test/test-chain.ts";
+import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
+import { PeerResults } from "../../src/membership/peer-results.ts";
+import { digestOf } from "../execution/threads.ts";
+
+const FIRST = Height.of(1);
+const BLOCK = must([...history(genesisOf(), 1, 0)][0], "a block");
+const KEYS = toValidatorKeys([1, 2, 3].map((it) => new Uint8Array(32).fill(it)));
+const OWN_ROOT = digestOf("own root");
+const OTHER_ROOT = digestOf("other root");
+const CERTIFICATE = finalityOf(BLOCK, OTHER_ROOT);
+
+interface NodeState {
+  readonly stateRoot: Digest;
+  readonly stored?: FinalityCertificate;
+  readonly contradicting?: FinalityCertificate;
+}
+
+/** The first node compares its results with those of the second. The third does not know the request. */
+async function compare(own: NodeState, peer: NodeState, isValid: boolean) {
+  const resultsOf = (ownKey: PeerKey, state: NodeState): PeerResults =>
+    new PeerResults({
+      ownKey,
+      reader: {
+        outcome: (height) => (height === FIRST ? state : undefined),
+        finality: async () => state.stored,
+      },
+      contradictingFinality: () => state.contradicting,
+      isValid: async () => isValid,
+      request: (to, _name, body) =>
+        equalBytes(to, must(KEYS[1], "a key"))
+          ? resultsOf(to, peer).serve(body)
+          : Promise.reject(new Error("unknown protocol")),
+    });
+
+  return await resultsOf(must(KEYS[0], "a key"), own).compare(KEYS, FIRST);
+}
+
+test("N-538 the comparison has the root of each validator that responds, and a peer's valid certificate", async () => {
+  const compared = await compare({ stateRoot: OWN_ROOT }, { stateRoot: OTHER_ROOT, stored: CERTIFICATE }, true);
+
+  const roots = [
+    { key: KEYS[0], stateRoot: OWN_ROOT },
+    { key: KEYS[1], stateRoot: OTHER_ROOT },
+  ];
+  expect(compared).toEqual([{ height: FIRST, roots, certifiedRoot: OTHER_ROOT }]);
+});
+
+test("N-538 a certificate that has halted a validator counts, although nobody computed its root", async () => {
+  const halted = { stateRoot: OWN_ROOT, contradicting: CERTIFICATE };
+
+  expect(await compare({ stateRoot: OWN_ROOT }, halted, true)).toMatchObject([{ certifiedRoot: OTHER_ROOT }]);
+});
+
+test("N-538 attack: a validator cannot force its program on the others with an invalid certificate", async () => {
+  const liar = { stateRoot: OTHER_ROOT, stored: CERTIFICATE };
+
+  expect(await compare({ stateRoot: OWN_ROOT }, liar, false)).toMatchObject([{ certifiedRoot: undefined }]);
+});

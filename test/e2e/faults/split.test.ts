@@ -1,0 +1,34 @@
+import { afterEach, expect, test } from "vitest";
+import { TestNetwork } from "../../support/network.ts";
+import { bundleOf, NODE_SOURCE, SPLITTING_AMOUNT } from "./support/next-release.ts";
+import { FAULTY, SplitRunbook } from "./support/split-runbook.ts";
+
+afterEach(() => TestNetwork.stopAll());
+
+test("P-15 N-538 N-731 after a payment splits four validators, the runbook resumes the chain with every final block", async () => {
+  const network = await TestNetwork.create({ hasFastPeriods: true, flags: ["--index-enabled", "false"] });
+  const faulty = await bundleOf("splitsAtPayment", NODE_SOURCE, network.directory);
+  const runbook = new SplitRunbook(network, network.main);
+  for (const node of network.validators) network.startWith(node, FAULTY.includes(node) ? { main: faulty } : {});
+  for (const node of network.validators) await network.healthy(node);
+  await network.mint();
+  await network.expectOneChain();
+
+  const payment = network.payment(0, 1, SPLITTING_AMOUNT);
+  await network.api(0).submit(payment, { wait: "received" });
+  const finalHeight = await runbook.diagnose();
+
+  const [summary] = await runbook.splitFindings(3);
+  expect(summary?.code).toBe("STATE_SPLIT");
+  expect(summary?.message).toContain(`height ${finalHeight + 1} differ. No root is certified`);
+  expect(summary?.fix?.advice).toContain("step 2 of docs/guide/split-recovery.md");
+  expect(summary?.fix?.commands).toEqual([`touchmark node rollback --home ${network.homeOf(3)}`]);
+
+  await runbook.rollBackAndStart(finalHeight);
+  await runbook.expectResumed();
+  expect(await network.api(3).transaction(payment.txid)).toMatchObject({ status: "ok", height: finalHeight + 1 });
+
+  await runbook.rotateKey();
+  await network.kill(2, "SIGTERM");
+  await network.run("verify", "--home", network.homeOf(2));
+});
