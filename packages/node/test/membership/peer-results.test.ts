@@ -1,16 +1,15 @@
 import type { FinalityCertificate, PeerKey } from "@touchmark/consensus";
-import { type Digest, equalBytes, Height, must } from "@touchmark/core";
+import { type Digest, equalBytes, Height, must, toDigest } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { finalityOf, genesisOf, history } from "../../../services/test/test-chain.ts";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { PeerResults } from "../../src/membership/peer-results.ts";
-import { digestOf } from "../execution/threads.ts";
 
 const FIRST = Height.of(1);
 const BLOCK = must([...history(genesisOf(), 1, 0)][0], "a block");
 const KEYS = toValidatorKeys([1, 2, 3].map((it) => new Uint8Array(32).fill(it)));
-const OWN_ROOT = digestOf("own root");
-const OTHER_ROOT = digestOf("other root");
+const OWN_ROOT = toDigest(new Uint8Array(32).fill(1));
+const OTHER_ROOT = toDigest(new Uint8Array(32).fill(2));
 const CERTIFICATE = finalityOf(BLOCK, OTHER_ROOT);
 
 interface NodeState {
