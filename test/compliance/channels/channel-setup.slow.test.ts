@@ -42,13 +42,13 @@ import {
   planChannel,
   provenPeers,
   requestChannelMembership,
+  SAFE_ROLES,
   sealInvitation,
   verifyChannelRequest,
   voteToAddMember,
 } from "@touchmark/tasks/internal/channels";
 import { tallyProposal } from "@touchmark/tasks/internal/governance";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { SAFE_ROLES } from "../../../packages/tasks/src/channels/safe-settings.ts";
 import { startMainChain, TestChannel } from "../../support/channels/linked-chains.ts";
 import { type MemoryChain, NATIVE_CRYPTO, signerNamed } from "../../support/memory-chain.ts";
 

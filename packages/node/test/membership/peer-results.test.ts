@@ -1,16 +1,26 @@
-import type { FinalityCertificate, PeerKey } from "@touchmark/consensus";
-import { type Digest, equalBytes, Height, must, toDigest } from "@touchmark/core";
+import { type FinalityCertificate, isValidatorIndex, type PeerKey } from "@touchmark/consensus";
+import { type Digest, Epoch, equalBytes, Height, must, toDigest } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { finalityOf, genesisOf, history } from "../../../services/test/test-chain.ts";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { PeerResults } from "../../src/membership/peer-results.ts";
 
 const FIRST = Height.of(1);
-const BLOCK = must([...history(genesisOf(), 1, 0)][0], "a block");
 const KEYS = toValidatorKeys([1, 2, 3].map((it) => new Uint8Array(32).fill(it)));
 const OWN_ROOT = toDigest(new Uint8Array(32).fill(1));
 const OTHER_ROOT = toDigest(new Uint8Array(32).fill(2));
-const CERTIFICATE = finalityOf(BLOCK, OTHER_ROOT);
+const BLOCK_DIGEST = toDigest(new Uint8Array(32).fill(3));
+/** The tests decide whether it is valid, so its signature is arbitrary. */
+const CERTIFICATE: FinalityCertificate = {
+  epoch: Epoch.min,
+  height: FIRST,
+  digest: BLOCK_DIGEST,
+  blockHash: BLOCK_DIGEST,
+  stateRoot: OTHER_ROOT,
+  validatorsSince: Epoch.min,
+  nextValidatorsHash: undefined,
+  liveHash: undefined,
+  signers: [{ validator: must([0].find(isValidatorIndex), "an index"), signature: new Uint8Array(64) }],
+};
 
 interface NodeState {
   readonly stateRoot: Digest;
@@ -39,7 +49,11 @@ async function compare(own: NodeState, peer: NodeState, isValid: boolean) {
 }
 
 test("N-538 the comparison has the root of each validator that responds, and a peer's valid certificate", async () => {
-  const compared = await compare({ stateRoot: OWN_ROOT }, { stateRoot: OTHER_ROOT, stored: CERTIFICATE }, true);
+  const compared = await compare(
+    { stateRoot: OWN_ROOT },
+    { stateRoot: OTHER_ROOT, stored: CERTIFICATE },
+    true,
+  );
 
   const roots = [
     { key: KEYS[0], stateRoot: OWN_ROOT },

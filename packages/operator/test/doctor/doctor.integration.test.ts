@@ -14,7 +14,6 @@ import { buildGenesis, genesisDomains } from "@touchmark/client";
 import { findNodeHome } from "@touchmark/client/native";
 import {
   bytesToHex,
-  toDigest,
   Duration,
   Height,
   MILLISECOND,
@@ -22,6 +21,7 @@ import {
   Nanos,
   SECOND,
   secretKeyFromSeed,
+  toDigest,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -245,8 +245,11 @@ async function splitFindings(roots: readonly number[], certified?: number, waite
     certifiedRoot: certified === undefined ? undefined : rootOf(certified),
   };
 
-  const otherProgram = { release: "9.9.9", rulesDigest: new Uint8Array(16).fill(0xdd) };
-  const running = must(nodeWith([{}, otherProgram], { time: Nanos.of(waitedSeconds * SECOND) }).node, "a node");
+  const otherProgram = { release: "9.9.9", rulesDigest: rootOf(0xdd) };
+  const running = must(
+    nodeWith([{}, otherProgram], { time: Nanos.of(waitedSeconds * SECOND) }).node,
+    "a node",
+  );
   const report = { ...running.report, unfinalHeights: [compared], unfinalSince: Nanos.min };
 
   const subject = await examine(home, { flags: {}, env: {} });

@@ -78,10 +78,11 @@ test("N-376 a validator is ready for the next version only if its program has lo
     const accepted = acceptActiveModules(paths.home, (it) => warnings.push(it));
     vi.stubEnv(ACCEPTED_MODULES, accepted);
   };
+  const emptyState = { get: () => undefined };
   const obstacleWith = (running: typeof module) => {
     loadModules([running]);
     recordActiveModules(paths);
-    return upgradeObstacle(nodeLedger, { kind: "ledger", version: LEDGER_VERSION + 1 });
+    return upgradeObstacle(nodeLedger, emptyState, { kind: "ledger", version: LEDGER_VERSION + 1 });
   };
 
   startNextProgram();

@@ -9,5 +9,6 @@ export * from "./relay-chain.ts";
 export { anchorInterval, planRelay } from "./relay-plan.ts";
 export * from "./relayer.ts";
 export { readChannelRequest, requireChannelName, verifyChannelRequest } from "./request.ts";
+export { SAFE_ROLES } from "./safe-settings.ts";
 export * from "./summary.ts";
 export * from "./transfers.ts";

@@ -7,15 +7,17 @@ import {
   Duration,
   type Id,
   idToText,
+  isRejection,
   MILLISECOND,
   MINUTE,
   must,
   Quantity,
   type Signer,
   toDigest,
+  validate,
 } from "@touchmark/core";
 import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
-import { LEDGER_VERSION, type Op, PARTS_MAX, SINGLETON_KEY, versions } from "@touchmark/state";
+import { LEDGER_VERSION, type Op, PARTS_MAX, recallSubject, SINGLETON_KEY, versions } from "@touchmark/state";
 import { expect, vi } from "vitest";
 import { scratchDirectory, TestDevnet } from "../../../support/devnet.ts";
 import { claimPorts } from "../../../support/ports.ts";
@@ -119,8 +121,12 @@ export async function heightsOfWarnings(devnet: TestDevnet, lots: readonly strin
     from: "0.0",
     signal,
   })) {
-    if (event.kind !== "recall.marked" || event.subject.kind !== "lot") continue;
-    if (unmarked.delete(idToText("lot", event.subject.id))) heights.push(height);
+    if (event.kind !== "recall.marked") continue;
+
+    const subject = validate(recallSubject, event["subject"]);
+    if (isRejection(subject) || subject.kind !== "lot") continue;
+
+    if (unmarked.delete(idToText("lot", subject.id))) heights.push(height);
     if (unmarked.size === 0) break;
   }
 
