@@ -2,11 +2,15 @@
  * Releases that exist only in tests. Each is built from the sources with the edits that its author would make, so the
  * product needs no switch for tests.
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { defaultParams } from "@touchmark/consensus";
 import { PREVIOUS_DIRECTORY, type ProgramName } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { bundle } from "../../../../scripts/bundle.ts";
+import { ROOT } from "../../../../scripts/release/checkout.ts";
+import { programDigest } from "../../../../scripts/release/rule-check.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../../../packages");
 
@@ -20,6 +24,8 @@ export const REFUSED_AMOUNT = 7_777;
 export const REMARKS_BYTES = 2_048;
 /** The last three digits of every transaction's time under the consensus rules of the next version. */
 export const TIME_SUFFIX = 7n;
+/** The release `splitsAtPayment` refuses a transfer of this amount, which the current release accepts. */
+export const SPLITTING_AMOUNT = 4_242;
 export const BUG_MESSAGE = "a bug in the new release";
 
 /** If this variable names a step, the node gets SIGKILL there. */
@@ -191,16 +197,42 @@ const LATER: Changes = {
   "later price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 10,"]],
 };
 
+const SPLIT_AT_PAYMENT: Changes = {
+  split: [
+    [
+      TRANSFERS,
+      "money.transfer(ctx, { from, to, currency, amount });",
+      `if (amount === ${SPLITTING_AMOUNT}) refuse("NOT_PERMITTED"); $&`,
+    ],
+  ],
+};
+
+/** The next version, but it executes the block this many heights after its activation with a wrong time. */
+function splitAfterActivation(heights: number): Changes {
+  const isAffected = `${IS_ACTIVATION} - ${heights}`;
+  const input = `{ ...inputOf(block, bodies), horizon: block.horizon - (${isAffected} ? 1n : 0n) }`;
+  return { ...NEXT, split: [[EXECUTOR, APPLY_BLOCK, `const applied = this.engine.applyBlock(${input});`]] };
+}
+
 /** Stops every node in the first block that the release executes. */
 const BUG: Changes = { bug: [[EXECUTOR, APPLY_BLOCK, `throw new Error("${BUG_MESSAGE}"); $&`]] };
+
+/** Another build of the next version, in which transactions cost more. */
+const OTHER_PRICE: Changes = {
+  "other price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 11,"]],
+};
 
 const RELEASES = {
   patch: { changes: PATCH },
   next: { changes: NEXT, previous: "patch" },
+  otherBuild: { changes: { ...NEXT, ...OTHER_PRICE }, previous: "patch", hasOwnDigest: true },
   faulty: { changes: { ...NEXT, ...BUG }, previous: "patch" },
+  splitsAtPayment: { changes: SPLIT_AT_PAYMENT },
+  splitsAtActivation: { changes: splitAfterActivation(0), previous: "patch" },
+  splitsAtEpochEnd: { changes: splitAfterActivation(defaultParams(1).window), previous: "patch" },
   later: { changes: LATER, previous: "next" },
   laterFaulty: { changes: { ...LATER, ...BUG }, previous: "next" },
-} as const satisfies Record<string, { changes: Changes; previous?: string }>;
+} as const satisfies Record<string, { changes: Changes; previous?: string; hasOwnDigest?: true }>;
 export type ReleaseName = keyof typeof RELEASES;
 
 function editedSources(changes: Changes): ReadonlyMap<string, string> {
@@ -220,6 +252,14 @@ function editedSources(changes: Changes): ReadonlyMap<string, string> {
   return sources;
 }
 
+/** L-1005: in hex. Changes beyond the first release of a version count as listed exceptions, unless `hasOwnDigest`. */
+export function rulesDigestOf(release: ReleaseName): string {
+  const built = RELEASES[release];
+  const isIncluded = (changes: Changes) => Object.keys(changes).every((name) => name in built.changes);
+  const rules = "hasOwnDigest" in built ? built.changes : [LATER, NEXT].find(isIncluded);
+  return programDigest(ROOT, editedSources(rules ?? {}));
+}
+
 /** Bundles a source file of a release into a new directory below `parent`, and returns the bundle's path. */
 export async function bundleOf(release: ReleaseName, source: string, parent: string): Promise<string> {
   const directory = mkdtempSync(join(parent, "bundle-"));
@@ -227,6 +267,7 @@ export async function bundleOf(release: ReleaseName, source: string, parent: str
     programs: { [nameOf(source)]: source },
     directory,
     sources: editedSources(RELEASES[release].changes),
+    rulesDigest: rulesDigestOf(release),
   });
   return join(directory, `${nameOf(source)}.mjs`);
 }
