@@ -58,7 +58,7 @@ test("a demo's genesis has the companies' names and countries, and only the part
 
   const moe = { name: "Moe Hartley Additive Ltd", country: "GB" };
   const genesis = readFileSync(join(directory, "genesis.json"), "utf8");
-  expect(JSON.parse(genesis).participants).toContainEqual(expect.objectContaining(moe));
+  expect(JSON.parse(genesis).body.participants).toContainEqual(expect.objectContaining(moe));
   expect(genesis).not.toContain("Crucible Yard");
 
   const { byKey } = parseParties("parties.yaml", readFileSync(partiesPath(directory), "utf8"));
