@@ -31,7 +31,10 @@ export function readReleases(root = ROOT): readonly Release[] {
   return JSON.parse(readFileSync(join(root, RELEASES_FILE), "utf8"));
 }
 
-/** A vote on these versions names a digest (L-1005), so a chain cannot run two of their candidates by accident. */
+/**
+ * A vote on these versions names a digest (L-1005), so a chain that upgrades cannot run two of their candidates by
+ * accident. A chain that is founded on a candidate has no voted digest, so nothing stops it from mixing them.
+ */
 export function isReplaceable({
   release,
   ledgerVersion,

@@ -10,8 +10,10 @@ const RULE_FILES = [
   "packages/{core,engine,state}/{src,native}/**/*.ts",
   // The verifiers of certificates and signatures, the order of transactions, and whatever validators sign.
   "packages/light/src/certificate-verifier.ts",
-  "packages/node/src/verify/shared-checks.ts",
+  "packages/node/src/{verify/{shared-checks,verify-transaction},runtime/work-signatures}.ts",
   "packages/consensus/src/{{order,protocol}/*,recovery/manifest,sync/checkpoints}.ts",
+  // The valid cuts, their blocks, and the lanes and ends of epochs.
+  "packages/consensus/src/{agreement/{block-rules,open-chain},state/{epochs,joiner-schedule}}.ts",
   // The way of a block to the engine, and of its result back to consensus.
   "packages/node/src/execution/{block-executor,block-records,chain-genesis,secret-at-height,supported-version}.ts",
   "packages/node/src/execution/{executor-thread,executor-worker,tables}.ts",

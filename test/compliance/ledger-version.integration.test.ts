@@ -66,6 +66,24 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
   });
 });
 
+test("N-375 the report of one validator of four does not choose the digest", async () => {
+  const { node } = await start();
+  const fetch: Fetch = async (url, options) => {
+    const response = await globalThis.fetch(url, options);
+    if (!url.endsWith("/ledger-versions")) return response;
+
+    const text = await response.text();
+    const withOneReport = text.replace(`"supported":${LEDGER_VERSION + 1}`, `"supported":${LEDGER_VERSION}`);
+    return new Response(withOneReport, { headers: { "content-type": "application/json" } });
+  };
+  const apis = [new Api({ url: node.api.url, fetch })];
+  const client = new TaskClient({ apis, trusted: TRUSTED, key: signerOf("Ada") });
+  const input = { version: LEDGER_VERSION + 1, allowUnsupported: true };
+
+  await expect(proposeVersion(client, input)).rejects.toThrow("1 of 4 validators report a digest");
+  await expect(proposeVersion(client, { ...input, digest: ZERO_DIGEST })).resolves.toHaveProperty("proposal");
+});
+
 test("N-377 a payment that starts at a pause of 50 s executes once, although the client's timeout is shorter", async () => {
   const { node, as } = await start();
   const { proposal } = await proposeVersion(as("Ada"), {

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -157,6 +157,24 @@ test("the recorded digests of 0.10.0 are unchanged", () => {
   expect(readReleases()[0]).toMatchObject({ release: "0.10.0", digest: "2e76d57791875d6ed02ee7f08100ffe2" });
   const released = JSON.parse(readFileSync(join(ROOT, "scripts/release/released-rules.json"), "utf8"));
   expect(totalDigest(released)).toBe(lastFixedRelease()?.digest);
+});
+
+test.each([
+  ["the times in a block", "consensus", "transactions: point.transactions,"],
+  ["the timers that a block runs", "consensus", "timersUntil: point.timersUntil,"],
+  ["the end of an epoch", "consensus", "result.height + state.params.window"],
+  ["the fields of a FINAL", "consensus", "stateRoot: result.stateRoot,"],
+  ["the height at which a joiner's lane starts", "consensus", "{ from, keys: outside }"],
+  ["the lanes that stop counting", "consensus", "of executed.suspended"],
+  ["the batches that a cut orders", "consensus", "this.advances("],
+  ["the verifier of signatures", "node", "nativeVerifier.verifyBatch(items)"],
+])("the digest covers every file that computes %s", (_, name, code) => {
+  const sources = globSync(`packages/${name}/src/**/*.ts`, { cwd: ROOT });
+  const files = sources.filter((it) => readFileSync(join(ROOT, it), "utf8").includes(code));
+  expect(files).not.toEqual([]);
+
+  for (const path of files) cpSync(join(ROOT, path), join(root, path));
+  expect(Object.keys(ruleDigests(root))).toEqual(expect.arrayContaining(files));
 });
 
 describe("a copy of the real sources that records version 2 with a migration", () => {

@@ -1,4 +1,4 @@
-/** A disclosure file after the main chain's validator has been replaced. */
+/** A disclosure file after the validators of the main chain or of the channel have been replaced. */
 
 import { ClientError } from "@touchmark/client";
 import {
@@ -7,6 +7,7 @@ import {
   reportOf,
   verifyDisclosureProof,
   type WitnessSource,
+  withCurrentStatus,
   withSharedStore,
 } from "@touchmark/client/light";
 import { type Json, must } from "@touchmark/core";
@@ -22,7 +23,7 @@ function fileOfNewUnit(fixture: DisclosureFixture): Promise<Json> {
 }
 
 /** The reader has seen the main chain's current set. The first witness reports blocks, but proves no entry. */
-async function verify({ main }: DisclosureFixture, json: Json) {
+async function open({ main }: DisclosureFixture, json: Json) {
   const witnessAt = (url: string): WitnessSource => ({
     url,
     setChanges: (from) => main.setChanges(from),
@@ -37,7 +38,11 @@ async function verify({ main }: DisclosureFixture, json: Json) {
 
   const trusted = withSharedStore({ ...light.trusted, witnesses: WITNESSES });
   const options = { ...NATIVE_CRYPTO, now: () => main.clock.nowMs, witnessAt };
-  return reportOf(await verifyDisclosureProof(trusted, json, options));
+  return await verifyDisclosureProof(trusted, json, options);
+}
+
+async function verify(fixture: DisclosureFixture, json: Json) {
+  return reportOf(await open(fixture, json));
 }
 
 test("N-163 attack: a channel's retired keys cannot pair a new record with a genuine old state of the main chain", async () => {
@@ -54,6 +59,35 @@ test("N-163 attack: a channel's retired keys cannot pair a new record with a gen
     code: "CHANNEL_SIGNERS_RETIRED",
     advice: expect.stringContaining("publish"),
   });
+});
+
+test("N-482 attack: a reader with a node refuses a channel's retired keys, although the main chain's are current", async () => {
+  const fixture = new DisclosureFixture();
+  const old = parseDisclosureProof(await fileOfNewUnit(fixture));
+  const invented = parseDisclosureProof(await fileOfNewUnit(fixture));
+  const forged = disclosureProofToJson({ ...invented, main: old.main });
+
+  fixture.changeValidators(validatorsNamed("new validator"));
+  fixture.anchorChanges();
+
+  await expect(withCurrentStatus(fixture.mainSource(), await open(fixture, forged))).rejects.toMatchObject({
+    code: "CHANNEL_SIGNERS_RETIRED",
+    advice: expect.stringMatching(/publish.*new file/),
+  });
+});
+
+test("N-482 a new file verifies after a change of the channel's validators, also with a node that is behind", async () => {
+  const fixture = new DisclosureFixture();
+  const behind = new DisclosureFixture();
+  fixture.changeValidators(validatorsNamed("new validator"));
+  fixture.anchorChanges();
+  const verified = await open(fixture, await fileOfNewUnit(fixture));
+
+  for (const source of [fixture.mainSource(), behind.mainSource()]) {
+    const current = await withCurrentStatus(source, verified);
+    expect(current.isSuperseded).toBe(false);
+    expect(reportOf(current).reasons).toEqual(reportOf(verified).reasons);
+  }
 });
 
 test("N-163 attack: the main chain's retired key cannot forge the state that anchors a channel", async () => {

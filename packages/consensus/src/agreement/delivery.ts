@@ -1,16 +1,14 @@
 import { assert, type Digest, equalBytes, Height, must } from "@touchmark/core";
-import { Lane } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { FinalBody, FinalityCertificate, MessageOf } from "../protocol/messages.ts";
-import { isSameSettings } from "../protocol/settings.ts";
-import { blockHash, validatorsHash } from "../protocol/signing.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 import type { Archive } from "../sync/archive.ts";
 import type { Checkpoints } from "../sync/checkpoints.ts";
 import type { Requests } from "../sync/requests.ts";
+import { admitJoiners, blockOf, finalBodyOf, setEpochEnd } from "./block-rules.ts";
 import type { Instance, Instances } from "./instance.ts";
 import { coversBacklog, type OpenChain, type OpenCut } from "./open-chain.ts";
 import { contradicts, isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
@@ -55,6 +53,8 @@ export class Delivery {
   private readonly splits: SplitDetector;
   /** Blocks that are delivered but not yet final. */
   private readonly blocks = new Map<number, Block>();
+  /** P-15: the lowest height above the final one whose certificate has contradicted the local result. */
+  private firstContradicted: number | undefined;
 
   constructor(context: DeliveryContext, listener: DeliveryListener) {
     this.context = context;
@@ -132,21 +132,8 @@ export class Delivery {
   }
 
   /** The block of a valid cut that extends the last delivered one. */
-  nextBlock({ cut, digest, bytes }: OpenCut, point: OrderPoint): Block {
-    const { chain, committee, delivered } = this.context.state;
-    return {
-      epoch: committee.epoch,
-      height: cut.height,
-      cut,
-      digest,
-      parentBlockHash: delivered.blockHash,
-      blockHash: blockHash(chain, committee.epoch, digest, delivered.blockHash, point.transactions),
-      horizon: cut.horizon,
-      timersUntil: point.timersUntil,
-      transactions: point.transactions,
-      isCheckpoint: this.context.checkpoints.isDue(cut, bytes),
-      keyChanges: cut.recovery?.changes,
-    };
+  nextBlock(open: OpenCut, point: OrderPoint): Block {
+    return blockOf(this.context, open, point);
   }
 
   private deliver(open: OpenCut, point: OrderPoint): void {
@@ -195,8 +182,8 @@ export class Delivery {
     if (result.height !== state.executedHeight + 1) return false;
     state.executedHeight = result.height;
     state.executed.set(result.height, result);
-    this.setEpochEnd(result);
-    this.admitJoiners(result);
+    setEpochEnd(this.context, result);
+    admitJoiners(this.context, result);
     this.context.checkpoints.executed(result.height);
     if (result.height === state.finalHeight) this.checkAdoptedState(result);
     const instance = this.context.instances.at(result.height);
@@ -218,42 +205,12 @@ export class Delivery {
     this.halt(splitDiagnosis({ ...finality, stateRoot }, finality));
   }
 
-  /**
-   * E-1, E-10: a suspension, new validators or new settings end the epoch `window` heights later. Voting at that
-   * height requires this execution result (P-2), so no replica votes past the end.
-   */
-  private setEpochEnd(result: ExecutionResult): void {
-    const { state } = this.context;
-    const keepsValidators = !result.suspends && result.nextValidators === undefined;
-    if (keepsValidators && isSameSettings(result.nextSettings, state.settings)) return;
-    state.endCalledAt ??= result.height;
-    const end = result.height + state.params.window;
-    if (end < state.epochEnd) state.epochEnd = Height.of(end);
-  }
-
-  private admitJoiners(result: ExecutionResult): void {
-    const { state, lanes } = this.context;
-    for (const key of result.joiners) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
-    state.admitJoiners(result.height, result.joiners);
-  }
-
   private finalBodyAt(height: Height): FinalBody | undefined {
     const { state } = this.context;
     const block = this.blocks.get(height);
     const result = state.executed.get(height);
     if (block === undefined || result === undefined) return undefined;
-    // E-1: only an epoch's last certificate names the next validators, so no other can pass as a set change.
-    const next = height === state.epochEnd ? (result.nextValidators ?? state.committee.keys) : undefined;
-    return {
-      epoch: block.epoch,
-      height,
-      digest: block.digest,
-      blockHash: block.blockHash,
-      stateRoot: result.stateRoot,
-      validatorsSince: state.validatorsSince,
-      nextValidatorsHash: next && validatorsHash(state.chain, block.epoch, next),
-      liveHash: this.context.checkpoints.digestAt(height),
-    };
+    return finalBodyOf(this.context, block, result);
   }
 
   /** P-3: checks a FINAL vote for a state divergence, even if its height is already final. */
@@ -299,6 +256,8 @@ export class Delivery {
     const instance = this.context.instances.at(finality.height);
     if (instance.finality === undefined) {
       this.splits.compare(finality);
+      if (this.dropsAsAbandoned(instance, finality)) return;
+
       instance.finality = finality;
       if (finality.height > state.highestFinalHeight) this.setHighestFinality(finality);
       state.out.persist({ kind: "finality", finality });
@@ -338,8 +297,29 @@ export class Delivery {
     const { finality, height } = instance;
     const body = instance.body ?? this.finalBodyAt(height);
     if (finality === undefined || body === undefined) return;
+
+    if (this.dropsAsAbandoned(instance, finality)) {
+      instance.finality = undefined;
+      return;
+    }
+
     if (!isSameState(body, finality)) this.halt(splitDiagnosis(body, finality), finality);
     if (state.halted) instance.finality = undefined;
+  }
+
+  /**
+   * P-15: after a split, one liar can complete a certificate from abandoned votes, and send it to a replica that
+   * replays or fetches that height. A later certificate shows which side is wrong, so the replica waits for its
+   * result there. A chain resumes only if less than a window of heights has split, which limits the wait.
+   */
+  private dropsAsAbandoned({ height, body }: Instance, finality: FinalityCertificate): boolean {
+    const { highestFinalHeight, params } = this.context.state;
+    const own = body ?? this.finalBodyAt(height);
+    if (own === undefined || isSameState(own, finality)) return false;
+
+    this.firstContradicted = Math.min(this.firstContradicted ?? height, height);
+    const contradictedHeights = height - this.firstContradicted + 1;
+    return highestFinalHeight > height && contradictedHeights < params.window;
   }
 
   /** Advances to the highest height that has a finality certificate and has been executed locally. */
@@ -356,6 +336,7 @@ export class Delivery {
       for (let h = state.finalHeight + 1; h <= height; h++) snapshots.push(...this.emitFinal(h, finality));
       state.finalHeight = height;
       state.finality = finality;
+      if (height >= (this.firstContradicted ?? 0)) this.firstContradicted = undefined;
       state.batching.onFinal();
       this.forgetFinal(height);
       for (const snapshot of snapshots) this.listener.checkpoint(snapshot);

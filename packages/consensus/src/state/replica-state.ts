@@ -2,7 +2,7 @@ import { assert, type Digest, Epoch, equalBytes, Height, type Nanos, View } from
 import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
 import type { ExecutionResult } from "../protocol/block.ts";
 import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
-import type { FinalityCertificate, JoinersFrom } from "../protocol/messages.ts";
+import type { FinalityCertificate } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import { DEFAULT_SETTINGS, type EpochSettings, epochParams, rulesAt } from "../protocol/settings.ts";
@@ -10,6 +10,7 @@ import type { Chain, DigestSigner } from "../protocol/signing.ts";
 import type { Checkpoint } from "../wal/records.ts";
 import { Batching } from "./batching.ts";
 import { Outbox, type ReplicaConfig } from "./io.ts";
+import { JoinerSchedule } from "./joiner-schedule.ts";
 import { LagMonitor } from "./lag-monitor.ts";
 
 /** The last delivered height, on which the next cut builds. */
@@ -52,8 +53,7 @@ export class ReplicaState {
 
   private members: Committee;
   private selfIndex: ValidatorIndex | undefined;
-  /** E-1: lanes that are part of the cuts but do not count until their owners become validators. */
-  private joiners: readonly JoinersFrom[] = [];
+  readonly joiners = new JoinerSchedule();
   /** E-1: the last height of this epoch, as currently known. */
   epochEnd: Height;
   /** E-1: the first executed height that calls for the end of this epoch. */
@@ -107,7 +107,7 @@ export class ReplicaState {
     this.setEpoch(epoch, data.validators, data.settings);
     this.epochEnd = data.epochEnd;
     this.validatorsSince = finality.validatorsSince;
-    this.joiners = data.joiners;
+    this.joiners.restore(data.joiners);
     this.delivered = { height, digest, blockHash, horizon };
     this.executedHeight = Height.of(height - 1);
     this.finalHeight = height;
@@ -164,7 +164,7 @@ export class ReplicaState {
   isMember(key: ValidatorKey): boolean {
     if (this.hasEnded(this.committee.epoch)) return false;
     if (this.committee.indexOf(key) !== undefined) return true;
-    return this.joiners.some(({ keys }) => keys.some((it) => equalBytes(it, key)));
+    return this.joiners.has(key);
   }
 
   /** The highest height known to be final, whether or not it is delivered. */
@@ -187,8 +187,7 @@ export class ReplicaState {
    * earlier. Every voter has executed that earlier height (P-2), so all voters compute the same list.
    */
   rosterAt(height: number): readonly ValidatorKey[] {
-    const admitted = this.joiners.findLast((it) => it.from <= height)?.keys ?? [];
-    return admitted.length === 0 ? this.committee.keys : [...this.committee.keys, ...admitted];
+    return this.joiners.rosterAt(height, this.committee);
   }
 
   /** The roster of the next height to deliver. */
@@ -196,33 +195,12 @@ export class ReplicaState {
     return this.rosterAt(this.delivered.height + 1);
   }
 
-  admitJoiners(height: number, keys: readonly ValidatorKey[]): void {
-    const outside = keys.filter((key) => this.committee.indexOf(key) === undefined);
-    const from = Height.of(height + this.params.window);
-    const last = this.joiners[this.joiners.length - 1]?.keys ?? [];
-    if (last.length === outside.length && outside.every((key, i) => equalBytes(last[i] ?? key, key))) return;
-    // Drop the lists of joiners that apply only to heights that are already final.
-    const inForce = this.joiners.findLast((it) => it.from <= this.finalHeight + 1)?.from ?? 0;
-    this.joiners = [...this.joiners.filter((it) => it.from >= inForce), { from, keys: outside }];
-  }
-
-  /** Y-1: the joiners for the heights after `height`, as known from execution so far. */
-  joinersAfter(height: number): readonly JoinersFrom[] {
-    const first = Height.of(height + 1);
-    const inForce = this.joiners.findLast((it) => it.from <= first)?.keys ?? [];
-    const later = this.joiners.filter((it) => it.from > first);
-    return inForce.length === 0 ? later : [{ from: first, keys: inForce }, ...later];
-  }
-
   /** E-1: installs the next committee after the epoch's last height. */
   startEpoch(keys: readonly ValidatorKey[], settings = this.settings): void {
     this.setEpoch(Epoch.of(this.committee.epoch + 1), keys, settings);
     this.epochEnd = Height.of(this.finalHeight + this.params.epochHeights);
     this.endCalledAt = undefined;
-    // A joiner that is not yet in the new committee keeps its lane without interruption.
-    const admitted =
-      this.joiners.at(-1)?.keys.filter((key) => this.committee.indexOf(key) === undefined) ?? [];
-    this.joiners = admitted.length === 0 ? [] : [{ from: Height.of(0), keys: admitted }];
+    this.joiners.startEpoch(this.committee);
   }
 
   /**

@@ -126,7 +126,7 @@ export class Checkpoints {
     this.drafts.delete(height);
     const { state } = this.context;
     const { epochEnd, settings, committee } = state;
-    const joiners = state.joinersAfter(height);
+    const joiners = state.joiners.after(height);
     this.pending.set(
       height,
       this.maker.make({ ...draft, validators: committee.keys, epochEnd, settings, joiners }),

@@ -291,9 +291,11 @@ export class ConsensusLoop {
     return committee() === used ? code : this.verifyInPool(message, bytes);
   }
 
-  /** Whether a certificate is valid, by the validators that this node knows for its epoch. */
+  /** Whether a certificate is valid for an epoch that has not ended. M-5: the keys of earlier ones may have leaked. */
   async isValidFinality(finality: FinalityCertificate): Promise<boolean> {
     const message = { kind: "finality", finality } as const;
+    if (this.isOfEndedEpoch(message)) return false;
+
     return (await this.verifyInPool(message, encode(messageSchema, message))) === undefined;
   }
 

@@ -405,6 +405,18 @@ test.each([
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected + 1);
 });
 
+test("M-5 N-538 a certificate of an ended epoch does not count as proof of a root", async () => {
+  const [validator, record] = [must(createValidators()[0], "a validator"), checkpointOf(1)];
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const end = { ...record.checkpoint.finality, epoch: Epoch.of(0), nextValidatorsHash: ROOT };
+  const later = { ...end, height: Height.of(2) };
+
+  validator.loop.committees.finalized(end);
+
+  expect(await validator.loop.isValidFinality(later)).toBe(false);
+  expect(await validator.loop.isValidFinality({ ...later, epoch: Epoch.of(1) })).toBe(true);
+});
+
 test("M-5 a certificate of an ended epoch neither reports a height nor displaces the real block", async () => {
   const [validator, record] = [must(createValidators()[0], "a validator"), checkpointOf(1)];
   if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");

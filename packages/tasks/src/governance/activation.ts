@@ -11,6 +11,7 @@ import {
 } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
+import { faultsTolerated } from "@touchmark/consensus";
 import {
   type Digest,
   Duration,
@@ -105,7 +106,7 @@ function supports(validator: ValidatorVersion, version: number, digest: Digest |
   return validator.supported === version && isSameDigest(validator.digest, digest);
 }
 
-/** L-1005: the scheduled digest, or else the one that all validators with this version report. */
+/** L-1005: the scheduled digest, or else the one that all validators with this version report, at least f + 1. */
 export async function defaultDigest(client: TaskClient, version: number): Promise<Digest | undefined> {
   if (version < FIRST_VERSION_WITH_DIGEST) return undefined;
 
@@ -115,16 +116,20 @@ export async function defaultDigest(client: TaskClient, version: number): Promis
   const { validators } = await client.api.call(getLedgerVersions);
   const upgraded = validators.filter((it) => it.supported === version && it.digest !== undefined);
   const digest = upgraded[0]?.digest;
-  if (digest === undefined)
+  if (!upgraded.every((it) => isSameDigest(it.digest, digest))) {
     throw new InputError(
-      `no validator is known to support ledger version ${version}, so the digest of its rules is unknown`,
-      "Wait until the validators have upgraded, or give the digest from the release's notes.",
+      `the validators have different builds of ledger version ${version}: ${digestsToText(upgraded)}`,
+      "Agree on one release, and give its digest.",
     );
-  if (upgraded.every((it) => isSameDigest(it.digest, digest))) return digest;
+  }
+
+  // Fewer reports could all come from faulty validators.
+  const needed = faultsTolerated(validators.length) + 1;
+  if (upgraded.length >= needed) return digest;
 
   throw new InputError(
-    `the validators have different builds of ledger version ${version}: ${digestsToText(upgraded)}`,
-    "Agree on one release, and give its digest.",
+    `${upgraded.length} of ${validators.length} validators report a digest for ledger version ${version}, and ${needed} must`,
+    "Wait until more validators have upgraded, or give the digest from the release's notes.",
   );
 }
 

@@ -66,12 +66,20 @@ export interface Organisation {
   readonly isSuspended: boolean;
 }
 
+/** A channel's validators as the main chain has anchored them, and their first epoch. */
+interface AnchoredSet {
+  readonly epoch: number;
+  readonly validators: readonly Uint8Array[];
+}
+
 export interface VerifiedDisclosure {
   readonly id: Id<"dscl">;
   readonly subject: DisclosureSubject;
   readonly channel: Pick<Channel, "name" | "status" | "closure"> & { readonly id: Id<"chan"> };
   /** The members whose validators signed the state that has the contents. */
   readonly vouchers: readonly Organisation[];
+  /** The set that signed a proof file. Undefined for a publication, which the main chain checked when it was made. */
+  readonly anchoredSet: AnchoredSet | undefined;
   /** The channel's block. */
   readonly height: number;
   /** When the contents were true. Undefined without evidence. */
@@ -178,6 +186,7 @@ export async function verifyEvidence(
     subject,
     channel: summaryOf(id, record),
     vouchers: await Promise.all(signers.map((it) => readOrganisation(main, it))),
+    anchoredSet: { epoch: anchor.epoch, validators: anchor.validators },
     height: finality.height,
     // Former validators could otherwise sign a later time, and pair it with an old state of the main chain.
     time: earlierOf(read.time, addNanos(channel.time, MAIN_CHAIN_LAG_MAX)),
@@ -190,7 +199,7 @@ async function verifyOffline(
   trusted: TrustPoint,
   proof: DisclosureProof,
   crypto: LightCrypto,
-): Promise<{ readonly verified: VerifiedDisclosure; readonly anchoredKeys: readonly Uint8Array[] }> {
+): Promise<VerifiedDisclosure> {
   const { chainId, changes, main } = proof;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const set = new TrustedSet(trusted, crypto);
@@ -202,9 +211,16 @@ async function verifyOffline(
   const { read } = new ExcerptReader(hasher, main.finality.stateRoot, main.entries);
   const state = { chain: { chainId, hasher }, read };
 
-  const verified = await verifyEvidence(state, proof, proof.evidence, crypto);
-  const { anchor } = await readChannel(state, proof.channel);
-  return { verified, anchoredKeys: anchor.validators };
+  return await verifyEvidence(state, proof, proof.evidence, crypto);
+}
+
+/** A channel's retired keys could pair a genuine old state of the main chain with any record. */
+function requireStillAnchored({ anchoredSet }: VerifiedDisclosure, current: AnchoredSet | undefined): void {
+  if (anchoredSet === undefined || current === undefined) return;
+
+  const isNodeBehind = current.epoch < anchoredSet.epoch;
+  const hasSameKeys = equalBytes(concatBytes(...anchoredSet.validators), concatBytes(...current.validators));
+  if (!isNodeBehind && !hasSameKeys) throw new ClientError("CHANNEL_SIGNERS_RETIRED", "disclosure");
 }
 
 /** The read is proven, so the first witness that answers is enough. */
@@ -238,15 +254,13 @@ export async function verifyDisclosureProof(
     certificates: () => [proof.main.finality],
   };
 
-  const { contents, confirmedBy } = await verifySavedFile(trusted, file, complete);
-  const { verified, anchoredKeys } = contents;
+  const { contents: verified, confirmedBy } = await verifySavedFile(trusted, file, complete);
   if (confirmedBy === undefined) return verified;
 
-  // The witnesses confirm only the main chain's state. Retired keys of the channel could pair it with any record.
+  // The witnesses confirm only the main chain's old state, not that its anchor is current.
   const clients = confirmedBy.map((url) => new LightClient(complete.witnessAt(url), trusted, complete));
   const { id, record, anchor } = await readCurrentChannel(clients, proof.channel);
-  const isStillAnchored = equalBytes(concatBytes(...anchoredKeys), concatBytes(...anchor.validators));
-  if (!isStillAnchored) throw new ClientError("CHANNEL_SIGNERS_RETIRED", "disclosure");
+  requireStillAnchored(verified, anchor);
 
   return { ...verified, channel: summaryOf(id, record) };
 }
@@ -273,7 +287,10 @@ function withFindings(verified: VerifiedDisclosure, first: readonly Finding[]): 
   return { ...verified, contents: { ...contents, findings: [...first, ...contents.findings] } };
 }
 
-/** Adds what a proof file cannot know: a later closure or disclosure. A node that proves neither adds nothing. */
+/**
+ * Adds what a proof file cannot know: a later closure or disclosure. A node that proves nothing adds nothing.
+ * Throws CHANNEL_SIGNERS_RETIRED if the main chain has since anchored other validators.
+ */
 export async function withCurrentStatus(
   main: PassportSource,
   verified: VerifiedDisclosure,
@@ -281,10 +298,13 @@ export async function withCurrentStatus(
   const { id } = verified.channel;
   let current = verified;
   try {
-    const [{ value: record }, { value: published }] = await Promise.all([
+    const [{ value: record }, { value: anchor }, { value: published }] = await Promise.all([
       main.read(channels, id),
+      main.read(channelAnchors, id),
       main.read(disclosures, verified.id),
     ]);
+    requireStillAnchored(verified, anchor);
+
     if (record !== undefined) {
       const isSuperseded = (published?.height ?? 0) > verified.height;
       const later = isSuperseded ? await laterFindings(main, verified.id) : [];
@@ -293,7 +313,8 @@ export async function withCurrentStatus(
     await proveKnownVersion(main);
     return current;
   } catch (error) {
-    if (!isNodeFailure(error)) throw error;
+    const areSignersRetired = error instanceof ClientError && error.code === "CHANNEL_SIGNERS_RETIRED";
+    if (areSignersRetired || !isNodeFailure(error)) throw error;
     return isOutdated(error) ? withFindings(current, [OUTDATED]) : current;
   }
 }
@@ -360,6 +381,7 @@ export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Prom
   return {
     ...{ id, subject, vouchers, height, publication: { by, at }, isSuperseded: false },
     channel: summaryOf(channel.id, channel.record),
+    anchoredSet: undefined,
     time: read && earlierOf(read.time, at),
     choices: read?.choices,
     contents: read?.contents ?? (await contentsOfRecord(disclosure)),
