@@ -1,7 +1,7 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
-import { looksLikeHandle, operationPurpose, printable } from "@touchmark/client/text";
+import { looksLikeHandle, printable } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -18,6 +18,7 @@ import { despiteWarningsField } from "../fields/warnings.ts";
 import { withBatchCounts } from "../operations/counts.ts";
 import { describeOperations, joinLines } from "../operations/describe.ts";
 import { unlessUnreadable } from "../operations/subjects.ts";
+import { operationTitle } from "../operations/titles.ts";
 import { purchasingLines } from "../purchasing/approval-lines.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
@@ -68,8 +69,8 @@ export function reasonFor(request: ApprovalRequest, roles?: readonly StaffRole[]
 
 /** For the inbox, which reads no record besides the request. */
 export function requestName(request: ApprovalRequest): string {
-  const purposes = new Set(operationsOf(request)?.map((it) => operationPurpose(it.kind)));
-  return [...purposes, reasonFor(request)].join(". ");
+  const titles = new Set(operationsOf(request)?.map((it) => operationTitle(it.kind)));
+  return [...titles, reasonFor(request)].join(". ");
 }
 
 /** I-22: a preview cannot find this, because an approver may not read the requester's appointment. */

@@ -11,6 +11,7 @@ import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
 import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";
 import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
+import { declaredTitle, operationTitle } from "./titles.ts";
 import { acceptedItems, allWarnings, expiryWarnings } from "./warnings.ts";
 
 export interface OperationSummary extends Summary {
@@ -24,39 +25,28 @@ interface DescribeOptions extends FieldOptions {
   readonly checksMarks?: boolean;
 }
 
-/** These replace the first sentence of the operation's description. A field in braces then gets no line. */
-const TITLES: Readonly<Record<string, string>> = {
+/** These replace the operation's title where its fields are known. A field in braces then gets no line. */
+const TITLES_WITH_FIELDS: Readonly<Record<string, string>> = {
   "batch.reverse": "Reverse {quantity}",
   "credit.issue": "Issue the credit note {reference}",
   "delivery.send": "Despatch {reference} to {partner}",
-  "delivery.takeBack": "Take back delivered goods",
   "file.grant": "Let {grantee} read the file {file}",
-  "file.restrict": "Change the restriction of a design or kit",
-  "file.setFee": "Change the access fee of a design or kit",
   "invoice.pay": "Pay up to {amount} of an invoice",
   "job.amend": "Correct the inputs of {job}",
-  "job.declare": "Record production",
-  "job.open": "Plan production",
-  "job.produce": "Record production",
   "lot.count": "Count {quantity}",
-  "lot.import": "Add goods to stock",
   "lot.lose": "Write off {quantity}",
-  "lot.merge": "Merge lots",
   "lot.quarantine": "Put {lot} in quarantine",
   "lot.register": "Add {quantity} to stock",
   "lot.release": "Release {lot} from quarantine",
   "lot.restore": "Return {quantity} to stock",
   "lot.split": "Split {lot}",
   "order.confirm": "Confirm the delivery of {order}, which pays the maker",
-  "part.register": "Register parts",
   "part.setBill": "Set the bill of materials of {version}",
-  "partner.record": "Update the list of outside partners",
   "pay.hold": "Set aside {amount} for {payee}, which {releaser} can pay out",
   "pay.transfer": "Pay {amount} to {to}",
   "purchase.create": "Place the purchase order {reference}",
   "purchase.propose": "Change the purchase order {purchase}",
   "purchase.receive": "Receive goods of {purchase}",
-  "recall.open": "Recall goods",
   "shipment.adjust": "Return or correct the goods of {shipment}",
   "shipment.despatch": "Despatch {reference} to {receiver}",
   "shipment.receive": "Receive {shipment}",
@@ -75,13 +65,9 @@ const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
 const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
 
 function titleOf(op: Op, { notes }: FieldOptions): string {
-  if (op.kind === "approval.request") return "Send this request to an approver";
   if (op.kind === "file.register")
     return `Your ${notes?.size ? "text" : "file"} is ${op.encryption ? "stored encrypted" : "published. Anyone can read it"}`;
-  return (
-    TITLES[op.kind] ??
-    operationPurpose(op.kind).replaceAll(/\b(?!RFQ|GTIN|UID)[A-Z]{3,}\b/g, (status) => status.toLowerCase())
-  );
+  return TITLES_WITH_FIELDS[op.kind] ?? operationTitle(op.kind);
 }
 
 async function receivedLines(
@@ -161,8 +147,11 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
     ...(writer.hasGaps ? [INCOMPLETE] : []),
     ...(await (options.checksMarks ? allWarnings : expiryWarnings)(subjects, op)),
   ];
+  // Only the description says what a custom module's operation does.
+  const isCustom = declaredTitle(op.kind) === undefined;
   return {
     title: printable(title),
+    ...(isCustom && { notes: [printable(`${operationPurpose(op.kind)}.`)] }),
     lines: lines.map(({ label, value }) => ({
       label: label.replace(/^./, (it) => it.toUpperCase()),
       value: printable(value),

@@ -40,9 +40,9 @@ export interface FieldLine extends SummaryLine {
   readonly name: string;
 }
 
-/** Digests are technical too. Keys are not, because a key gives access. */
+/** Digests are technical too. Keys are not, because a key gives access, but `recipient` is for one download. */
 const TECHNICAL =
-  /^(?:proof|salt|signature|siblings|response|encrypted|encryption|copies|details|seed|token|nonce|fingerprints|packingKey|hiddenName|revision|surpluses|certificate|head|update|link|inflows|balances)$|Proof$/;
+  /^(?:proof|salt|signature|siblings|response|recipient|encrypted|encryption|copies|details|seed|token|nonce|fingerprints|packingKey|hiddenName|revision|surpluses|certificate|head|update|link|inflows|balances)$|Proof$/;
 /** As digests, these fields refer to an outside partner. */
 const PARTNERS = ["partner", "supplier", "outsideSupplier", "reference"];
 /** The fields of these objects get lines of their own. */

@@ -1,7 +1,6 @@
 /** I-23: who acted for a company. */
 
 import { ignoreDenial } from "@touchmark/client";
-import { operationPurpose } from "@touchmark/client/text";
 import { bytesToHex } from "@touchmark/core";
 import { type StaffAction, staffActions } from "@touchmark/state";
 import { operationName } from "@touchmark/tasks/internal";
@@ -14,11 +13,17 @@ import { useCached } from "./cache.ts";
 import { ParticipantName } from "./links.tsx";
 
 /** If several tasks share the operation, the log cannot tell which one ran. */
+async function titleOf(operation: string): Promise<string> {
+  const [task, other] = await tasksOfOperation(operation);
+  if (task !== undefined && other === undefined) return task.summary;
+
+  const { operationTitle } = await import("@touchmark/tasks/internal/operations");
+  return operationTitle(operation);
+}
+
 export function ActionTitle({ action }: { readonly action: StaffAction }) {
   const name = operationName(action.operation);
-  const load = useCached(`tasks of ${name}`, () => tasksOfOperation(name));
-  const [task, other] = valueOfLoad(load) ?? [];
-  return <>{task && other === undefined ? task.summary : operationPurpose(name)}</>;
+  return <>{valueOfLoad(useCached(`title of ${name}`, () => titleOf(name)))}</>;
 }
 
 export function Actors({ action: { by, approvedBy } }: { readonly action: StaffAction }) {
