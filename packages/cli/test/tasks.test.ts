@@ -43,7 +43,8 @@ test("every fix names a task or a command", async () => {
   const program = await parser();
   const child = (parent: Command | undefined, word: string) =>
     parent?.commands.find((it) => it.name() === word);
-  const fixes = tasks.flatMap((it) => Object.values(it.fixes ?? {}));
+  const declared = tasks.flatMap((it) => Object.values(it.fixes ?? {}));
+  const fixes = declared.map((it) => (typeof it === "string" ? it : it.task));
   expect(fixes.filter((it) => it.split(".").reduce(child, program) === undefined)).toEqual([]);
 });
 

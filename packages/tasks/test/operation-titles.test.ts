@@ -39,7 +39,7 @@ test("no dialog's title is an operation's description", async () => {
   }
 
   expect(new Set(samples.map((it) => it.kind))).toEqual(new Set(registry.operations.map((it) => it.name)));
-  expect(problems, "give these a title in operations/titles.ts or in their domain.ts").toEqual([]);
+  expect(problems, "give these a title in operations/titles.ts or operations/domains.ts").toEqual([]);
 });
 
 test("no title of an operation or a task uses the words of the specification", () => {

@@ -69,7 +69,11 @@ export const engineManifest = {
       "Sign with a current, registered key.",
     ],
     NOT_DELEGATED: [8, "No delegation from the participant in `for`", "Get a delegation, or omit `for`."],
-    SUSPENDED: [9, "Participant is suspended", "Ask a registrar to reinstate the participant."],
+    SUSPENDED: [
+      9,
+      "Participant is suspended",
+      "Its own registrar can lift a suspension that it imposed. Any other needs a vote of the validators.",
+    ],
     CLOSED: [10, "Account is closed", "Use an open account."],
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
     KIND_WITHDRAWN: [13, "Operation was disabled by a vote", "Wait until a proposal enables it again."],
@@ -114,7 +118,11 @@ export const engineManifest = {
     ],
     NOT_YOURS: [24, "Sender is not the owner or a permitted party", "Sign as a permitted party."],
     ROLE_MISSING: [25, "Participant does not have the required role", "Have the role granted first."],
-    NOT_VERIFIED: [26, "Participant is not verified", "Ask a registrar to verify the participant."],
+    NOT_VERIFIED: [
+      26,
+      "Participant is not verified",
+      "Ask a registrar to verify the participant. If it is suspended, it must be reinstated instead.",
+    ],
     WRONG_STATUS: [
       27,
       "Not allowed in the record's current status",

@@ -401,12 +401,16 @@ export const governanceManifest = {
       "Too few validators would be left to vote",
       "First add a validator, or remove a suspended one.",
     ],
-    PARAMETER_OUT_OF_BOUNDS: [1005, "Parameter value is out of bounds", "See docs/reference/operations.md."],
+    PARAMETER_OUT_OF_BOUNDS: [
+      1005,
+      "Parameter value is out of bounds",
+      "Choose a value within the bounds that the list of parameters shows.",
+    ],
     PARAMETERS_CONFLICT: [1006, "Value conflicts with another parameter", "Change the other one first."],
     PARAMETER_NOT_SETTABLE: [
       1007,
       "This action cannot change the parameter",
-      "See docs/reference/operations.md.",
+      "Choose a parameter that a vote can change.",
     ],
     VERSION_ORDER: [1008, "Version is not the next one", "Use the active version plus one."],
     NOTICE_TOO_SHORT: [

@@ -546,7 +546,11 @@ export const designsManifest = {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
     INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
     INVALID_BOUNDS: [402, "A minimum is above its maximum", "Correct the bounds."],
-    REMIX_REFUSED: [403, "Parent version does not allow this remix", "Ask the parent's owner to approve it."],
+    REMIX_REFUSED: [
+      403,
+      "Parent version does not allow this remix",
+      "If the parent allows remixes with approval, ask its owner. Otherwise choose another parent.",
+    ],
     PARENT_TERMS_UNMET: [
       404,
       "An ancestor's remix terms are not met",

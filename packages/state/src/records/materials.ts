@@ -565,7 +565,11 @@ export const materialsManifest = {
     ],
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],
     QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
-    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit, programme and batch."],
+    LOTS_MISMATCH: [
+      302,
+      "Lots are not compatible",
+      "Merge only lots of the same class, unit, programme and batch. For a correction, see `reason` in the error details.",
+    ],
     LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
     LOT_ALREADY_USED: [304, "Cannot withdraw a lot that has been used", "Write it off with `lot.lose`."],
     TERMS_CHANGED: [

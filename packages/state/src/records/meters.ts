@@ -388,7 +388,7 @@ export const metersManifest = {
     SERVICE_NOT_AUTHORISED: [
       1208,
       "Owner has not authorised the sender to work on the unit",
-      "Ask the unit's owner for an authorisation.",
+      "Ask the unit's owner for an authorisation. If the unit has been handed over for an order, wait until the order ends.",
     ],
     SERVICE_NOT_CERTIFIED: [
       1209,

@@ -642,7 +642,7 @@ export const recallsManifest = {
     RECALL_LIMIT: [
       3003,
       "Too many recalls by this issuer",
-      "See `reason` in the error details. Try again later, or withdraw a recall.",
+      "See `reason` in the error details. Try again later. Withdrawing a recall helps only if too many apply to the same goods.",
     ],
   },
   staffAreas: {

@@ -31,8 +31,14 @@ export function requireTradingRoles(roles: readonly Role[], verb: "grant" | "rev
   if (role === undefined) return;
   throw new InputError(
     `a registrar cannot ${verb} the role ${role}, only ${[...TRADING_ROLES].join(", ")}`,
-    "A validator's operator can propose it.",
+    "This role needs a vote of the validators.",
     "ROLE_NOT_GRANTABLE",
-    { fix: suggest(`governance.proposal.create.${verb}-role`, undefined, { role }) },
+    {
+      fix: {
+        task: `governance.proposal.create.${verb}-role`,
+        values: { role },
+        by: "A validator's operator",
+      },
+    },
   );
 }

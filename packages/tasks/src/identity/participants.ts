@@ -140,7 +140,7 @@ export const suspendParticipant = task({
       await client.confirm({ title, lines: [], notes: ["Its sessions end permanently."] });
       return op("participant.suspend", { participant });
     }),
-  fixes: { NOT_YOURS: "governance.proposal.create.suspend" },
+  fixes: { NOT_YOURS: { task: "governance.proposal.create.suspend", by: "A validator's operator" } },
   async report({ client, input: { participant } }) {
     const { suspendedUntil } = await client.require(participants, participant);
     return {
@@ -170,7 +170,7 @@ export const reinstateParticipant = task({
       const name = await participantName(client, participant);
       throw new InputError(`${name} is not suspended`, `Its status is ${status}.`, "WRONG_STATUS");
     }),
-  fixes: { NOT_YOURS: "governance.proposal.create.reinstate" },
+  fixes: { NOT_YOURS: { task: "governance.proposal.create.reinstate", by: "A validator's operator" } },
   report: async ({ client, input }) => `Reinstated ${await participantName(client, input.participant)}.`,
 });
 

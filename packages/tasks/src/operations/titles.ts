@@ -1,10 +1,10 @@
 /** What a person is asked to sign. An operation's description is a specification, and so is never a title. */
 
 import type { Op } from "@touchmark/state";
-import { declared } from "../domains.ts";
 import { fieldLabel } from "../records/field-labels.ts";
+import { OPTIONAL_TITLES } from "./domains.ts";
 
-/** The operations of the required domains. An optional domain declares its own `operationTitles`. */
+/** The operations of the required domains. */
 const TITLES: Readonly<Record<string, string>> = {
   "accreditation.grant": "Grant an accreditation",
   "accreditation.reinstate": "Reinstate an accreditation",
@@ -281,7 +281,7 @@ const TITLES: Readonly<Record<string, string>> = {
 
 /** Undefined for the operation of a custom module. */
 export function declaredTitle(kind: string): string | undefined {
-  return TITLES[kind] ?? declared((it) => it.operationTitles?.[kind]);
+  return TITLES[kind] ?? OPTIONAL_TITLES[kind];
 }
 
 /** Without a declared title, "loan.open" becomes "Loan: open". */

@@ -168,7 +168,13 @@ async function checkInspector(client: TaskClient, found: readonly InspectedUnit[
   const readers: (Id<"acct"> | undefined)[] = [];
   let standard: Id<"stnd"> | undefined;
   for (const { id, serial, maker, quality } of found) {
-    if (quality === "FAIL" || quality === "CONCESSION")
+    if (quality === "CONCESSION")
+      throw new InputError(
+        `${serial} has already failed an inspection`,
+        "Its deviation was accepted, so it needs no further inspection.",
+        "WRONG_STATUS",
+      );
+    if (quality === "FAIL")
       throw new InputError(
         `${serial} has already failed an inspection`,
         "Its maker must rework it first, or scrap it.",

@@ -111,7 +111,7 @@ const FINISH_FIELDS = {
 
 type Output = Values<typeof FINISH_FIELDS>;
 
-async function serialsFor(client: TaskClient, input: Output, { maker, version, quantity, made }: Job) {
+async function serialsFor(client: TaskClient, input: Output, { maker, version, quantity, made, type }: Job) {
   const count = input.quantity ?? input.serials?.length ?? quantity - made;
   if (count > quantity - made)
     throw new InputError(
@@ -119,17 +119,17 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
       "Record fewer units.",
       "QUANTITY_EXCEEDED",
     );
-  if (count > JOB_UNITS_MAX)
+  if (count > JOB_UNITS_MAX) {
+    const asBatch = suggest("production.batch.create", idToText("vers", version), {
+      job: idToText("job", input.job),
+    });
     throw new InputError(
       `at most ${JOB_UNITS_MAX} units can be recorded at once`,
-      "Record a batch instead.",
+      `Record ${JOB_UNITS_MAX} at a time${type === "stock" ? ", or record a batch instead" : ""}.`,
       "QUANTITY_EXCEEDED",
-      {
-        fix: suggest("production.batch.create", idToText("vers", version), {
-          job: idToText("job", input.job),
-        }),
-      },
+      { fix: type === "stock" ? asBatch : undefined },
     );
+  }
   const isUsed = usedSerialCheck(client, maker, version);
   if (input.serials === undefined)
     return await nextSerials(

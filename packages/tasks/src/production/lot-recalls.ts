@@ -46,8 +46,13 @@ async function readMarks(client: Reader, used: Lots, job?: Id<"job">) {
   return { found, marks };
 }
 
+/** The refusal that the lot's recalls and blocks cause, if any. */
+export async function refusalOfLot(client: Reader, lot: Id<"lot">): Promise<MarkedLot["code"] | undefined> {
+  return (await readMarks(client, [{ lot }])).found[0]?.code;
+}
+
 export async function isLotMarked(client: Reader, lot: Id<"lot">): Promise<boolean> {
-  return (await readMarks(client, [{ lot }])).found.length > 0;
+  return (await refusalOfLot(client, lot)) !== undefined;
 }
 
 /** The lots whose recalls or blocks keep a job from consuming them. */
@@ -127,6 +132,10 @@ export async function requireUsableMaterial(
 ): Promise<void> {
   const [first] = await unacknowledgedRecalls(client, id, job);
   if (first === undefined) return;
+  // The ledger takes no acknowledgement while the lot's recalls are incomplete.
+  if (first.code === "RECALLS_PENDING")
+    throw new InputError(await describe(client, first), "Try again shortly.", first.code);
+
   const isBlock = first.code === "LOT_BLOCKED";
   const fix = suggest(`production.job.${isBlock ? "cancel" : "acknowledge-recall"}`, idToText("job", id));
   const advice = `Cancel the job${isBlock ? "" : ", or acknowledge the recall"}.`;

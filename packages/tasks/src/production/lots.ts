@@ -57,6 +57,7 @@ import {
   confirmRemoval,
   coveredLots,
   isOpenLot,
+  isQuarantined,
   type LotOrBatch,
   lotLabel,
   lotOrBatchField,
@@ -412,10 +413,6 @@ export const quarantineLot = task({
   output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
   fixes,
 });
-
-function isQuarantined(lot: Lot): boolean {
-  return lot.status === "QUARANTINED";
-}
 
 /** Releasing the good lots of a batch must not also release its failed or recalled lots. */
 async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lot>[]) {

@@ -117,6 +117,10 @@ export function isOpenLot(lot: Lot): boolean {
   return lot.status === "OPEN";
 }
 
+export function isQuarantined(lot: Lot): boolean {
+  return lot.status === "QUARANTINED";
+}
+
 /** The caller's lots that meet a condition, oldest first. */
 export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boolean) {
   const found = await findMine(client, lots, (it, me) => equalBytes(it.owner, me) && where(it));

@@ -38,7 +38,6 @@ import { despiteWarningsField } from "../fields/warnings.ts";
 import { storeDocument } from "../files/documents.ts";
 import { partnerField } from "../files/partner-field.ts";
 import { serialsField } from "../production/pieces.ts";
-import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
@@ -58,7 +57,7 @@ import {
   PACKING_BYTES_MAX,
   type Pallet,
 } from "./packing-list.ts";
-import { pickGoods } from "./picking.ts";
+import { lotToSendField, pickGoods } from "./picking.ts";
 import { purchaseField } from "./purchase-fields.ts";
 import { newSsccs, parseSscc } from "./sscc.ts";
 
@@ -109,7 +108,7 @@ const FIELDS = {
   lots: wantedField(
     "Lots",
     "A batch number or lot id, with or without a quantity, as in B200=500",
-    batchStockField(isOpenLot),
+    lotToSendField(),
   )
     .structured(LOT_QUANTITY)
     .under("Specific goods"),

@@ -33,14 +33,17 @@ import {
 import type { Wanted } from "../fields/production.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
-import { isLotMarked } from "../production/lot-recalls.ts";
+import { isLotMarked, refusalOfLot } from "../production/lot-recalls.ts";
 import { piecesOfLot } from "../production/pieces.ts";
 import { expandSerials } from "../production/serials.ts";
 import {
   batchNumberOf,
+  batchStockField,
   coveredLots,
   findOwnLots,
   isOpenLot,
+  isQuarantined,
+  type LotOrBatch,
   takeShare,
 } from "../production/stock-changes.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -49,6 +52,7 @@ import { resolveUnit } from "../records/production-names.ts";
 import { findSerials } from "../records/serial-lookup.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { Field } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import type { Goods } from "./packing.ts";
@@ -98,18 +102,52 @@ async function requireSameSteps(client: TaskClient, stock: readonly Stock[]): Pr
   );
 }
 
-async function whyStopped(client: TaskClient, { id, record }: Found<"lot", Lot>) {
-  if (record.status === "QUARANTINED") return "in quarantine";
-  if (record.status === "BLOCKED") return "blocked";
-  return isOpenLot(record) && (await isLotMarked(client, id)) ? "with a warning" : undefined;
+interface StoppedLot extends Found<"lot", Lot> {
+  readonly why: "in quarantine" | "blocked" | "with a warning";
+  readonly hasWarning: boolean;
+}
+
+async function stoppedLot(client: TaskClient, lot: Found<"lot", Lot>): Promise<StoppedLot | undefined> {
+  const { status, isBlocked } = lot.record;
+  if (!["OPEN", "QUARANTINED", "BLOCKED"].includes(status)) return undefined;
+
+  // A release does not lift a block, and nobody can acknowledge one.
+  const refusal = await refusalOfLot(client, lot.id);
+  const hasWarning = refusal !== undefined;
+  if (status === "BLOCKED" || isBlocked || refusal === "LOT_BLOCKED")
+    return { ...lot, why: "blocked", hasWarning };
+  if (status === "QUARANTINED") return { ...lot, why: "in quarantine", hasWarning };
+  return hasWarning ? { ...lot, why: "with a warning", hasWarning } : undefined;
+}
+
+const DESPITE_WARNING = "name their batch instead of the part, and acknowledge the warnings";
+
+/** Every step that is needed to send the goods that are least affected. */
+function wayToSend(stopped: readonly StoppedLot[]) {
+  const quarantined = stopped.filter((it) => it.why === "in quarantine");
+  const release = ({ id }: StoppedLot) => suggest("production.lot.release", idToText("lot", id));
+
+  const unmarked = quarantined.find((it) => !it.hasWarning);
+  if (unmarked !== undefined)
+    return { advice: "Production or quality staff must release the goods first.", fix: release(unmarked) };
+  if (stopped.some((it) => it.why === "with a warning"))
+    return { advice: `To send goods despite a warning, ${DESPITE_WARNING}.` };
+
+  const [marked] = quarantined;
+  if (marked === undefined)
+    return { advice: "Blocked goods cannot be sent until their certifier unblocks them." };
+  return {
+    advice: `To send goods despite a warning, release them from quarantine. Then ${DESPITE_WARNING}.`,
+    fix: release(marked),
+  };
 }
 
 /** States how much of the wanted stock a quarantine or a warning stops, and lists those warnings. */
-async function shortageError(client: TaskClient, problem: string, isWanted: (lot: Lot) => boolean) {
-  const stopped: (Found<"lot", Lot> & { readonly why: string })[] = [];
-  for (const lot of await findOwnLots(client, (it) => it.left > 0 && isWanted(it))) {
-    const why = await whyStopped(client, lot);
-    if (why !== undefined) stopped.push({ ...lot, why });
+async function shortageError(client: TaskClient, problem: string, wanted: readonly Found<"lot", Lot>[]) {
+  const stopped: StoppedLot[] = [];
+  for (const lot of wanted) {
+    const found = lot.record.left > 0 ? await stoppedLot(client, lot) : undefined;
+    if (found !== undefined) stopped.push(found);
   }
   if (stopped.length === 0)
     return new InputError(
@@ -117,19 +155,31 @@ async function shortageError(client: TaskClient, problem: string, isWanted: (lot
       "Reserved or expired lots, failed batches and other revisions do not count. An order takes only the parts of its open lines.",
       "QUANTITY_EXCEEDED",
     );
+
   const amounts = Array.from(Map.groupBy(stopped, (it) => `${it.why} ${it.record.unit}`).values(), (all) => {
     const { why, record } = must(all[0], "a lot");
     const total = all.reduce((sum, it) => sum + it.record.left, 0);
     return `${formatMeasurement(total, record.unit)} ${why}`;
   });
   const ids = stopped.map((it) => idToText("lot", it.id));
-  const advice =
-    "Only released goods can be sent. To send goods despite a warning, name their batch instead of the part.";
+  const { advice, fix } = wayToSend(stopped);
   return new InputError(
     `${problem}: you have ${amounts.join(" and ")}`,
     [...new Set(await checkedWarningLines(client, ids)), advice].join("\n"),
     "QUANTITY_EXCEEDED",
+    { fix },
   );
+}
+
+/** Offers only open lots. It also finds a batch in quarantine, so that the error can say how to release it. */
+export function lotToSendField() {
+  const { kind, options } = batchStockField(isOpenLot);
+  const parse: typeof kind.parse = (entries, context) =>
+    Promise.resolve(kind.parse(entries, context)).catch((error: unknown) => {
+      if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+      return batchStockField(isQuarantined).kind.parse(entries, context);
+    });
+  return new Field<Id<"lot">>({ ...kind, parse }, options);
 }
 
 class Picker {
@@ -168,10 +218,19 @@ class Picker {
     );
   }
 
+  private async openLots(named: LotOrBatch): Promise<readonly Found<"lot", Lot>[]> {
+    const { client } = this;
+    const covered = await coveredLots(client, named, isOpenLot);
+    if (!covered.some((it) => isQuarantined(it.record))) return covered;
+
+    const held = await coveredLots(client, named, isQuarantined);
+    throw await shortageError(client, "these goods cannot be sent", held);
+  }
+
   /** A batch number covers the batch's lots, oldest first. It skips those with a warning, unless all have one. */
   async addLot(named: Wanted<"lot">): Promise<void> {
     const { client } = this;
-    const covered = await coveredLots(client, named, isOpenLot);
+    const covered = await this.openLots(named);
     const isMarked = await Promise.all(covered.map((it) => isLotMarked(client, it.id)));
     const stock = covered
       .filter((_, at) => !(isMarked[at] && isMarked.includes(false)))
@@ -204,7 +263,7 @@ class Picker {
       for (const it of all) await this.addUnit((await resolveUnit(client, it)).id);
       return;
     }
-    const covered = await coveredLots(client, lot ?? { id, isByName: true }, isOpenLot);
+    const covered = await this.openLots(lot ?? { id, isByName: true });
     for (const portion of await takeShare(client, covered, { serials })) {
       const stock = this.stockOf({ id: portion.lot, record: await client.require(lots, portion.lot) });
       stock.positions = portion.positions;
@@ -271,13 +330,13 @@ class Picker {
       }
       if (quantity === undefined || missing === 0) continue;
       const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`;
-      throw await shortageError(client, problem, (it) => isOf(it, id));
+      throw await shortageError(client, problem, await findOwnLots(client, (it) => isOf(it, id)));
     }
     if (this.items.length === 0)
       throw await shortageError(
         client,
         "there is nothing to despatch",
-        (it) => isRequested(it) && this.openQuantity(it.version) > 0,
+        await findOwnLots(client, (it) => isRequested(it) && this.openQuantity(it.version) > 0),
       );
   }
 

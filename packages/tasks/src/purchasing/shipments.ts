@@ -346,6 +346,15 @@ async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shi
   };
 }
 
+/** The suggested request names only the shipment, so it would also accept the goods that are missing or damaged. */
+function withoutRetry(error: unknown): never {
+  if (error instanceof InputError && error.code === "WARNING_UNACKNOWLEDGED") {
+    error.fix = undefined;
+    error.field = "acknowledgeWarnings";
+  }
+  throw error;
+}
+
 export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
   const shipment = await client.require(shipments, input.shipment);
   const packing = await readPacking(client, shipment);
@@ -364,8 +373,11 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
     accepted.push(quantity);
   }
   const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);
-  requireNoObjections(input, terms.objections);
-  const marks = await acknowledgeItems(client, input, shipment, accepted);
+  const checkWarnings = async () => {
+    requireNoObjections(input, terms.objections);
+    return await acknowledgeItems(client, input, shipment, accepted);
+  };
+  const marks = await (found.length === 0 ? checkWarnings() : checkWarnings().catch(withoutRetry));
   const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
     const difference = found.find((it) => it.item === item);
     if ((difference ?? acknowledged) === undefined) return [];

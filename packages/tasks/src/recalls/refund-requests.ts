@@ -86,7 +86,7 @@ async function unrequestedUnits(client: TaskClient, recall: Id<"rcll">): Promise
   if (found.length > 0) return found;
   throw new InputError(
     "you have no recalled unit without a remedy, a request or an offered refund",
-    "Convert serialised pieces to units first.",
+    "If you hold recalled pieces with serial numbers, convert them to units first.",
     "NOT_FOUND",
     { fix: suggest("production.lot.convert") },
   );

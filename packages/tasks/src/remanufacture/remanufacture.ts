@@ -123,7 +123,8 @@ async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   );
   const [chosen] = held.filter((it) => it.used < it.quota).sort((a, b) => a.royalty - b.royalty);
   if (chosen !== undefined) return chosen;
-  const fix = suggest("design.licence.grant-remanufacture", idToText("vers", version));
+  const grant = suggest("design.licence.grant-remanufacture", idToText("vers", version));
+  const fix = { ...grant, by: "The design's owner" };
   const [renewal] = held.map((it) => addNanos(it.periodStart, it.period)).sort((a, b) => Number(a - b));
   if (renewal === undefined)
     throw new InputError(

@@ -8,12 +8,6 @@ export const rewardsDomain: Domain = {
   reads: () => import("./reads.ts"),
   entities: ["rewards", "reward-claims"],
   currencyLinks: { reward: "rwrd" },
-  operationTitles: {
-    "reward.approve": "Approve and pay a reward",
-    "reward.claim": "Claim a reward",
-    "reward.open": "Open a reward programme, and set its budget aside",
-    "reward.reject": "Reject a claim for a reward",
-  },
   inbox: {
     "reward.decide": { summary: "Approve or reject a reward claim" },
   } satisfies InboxTexts<"rewards">,

@@ -40,8 +40,6 @@ export interface Domain {
   readonly records?: Readonly<Record<IdKind, RecordKind>>;
   /** A record with one of these fields has the currency of the record that the field refers to. */
   readonly currencyLinks?: Readonly<Record<string, IdKind>>;
-  /** What a person reads before signing each operation. Those of required domains are in `operations/titles.ts`. */
-  readonly operationTitles?: Readonly<Record<string, string>>;
   /** The titles of the events whose names are unclear as they are. */
   readonly events?: Readonly<Record<string, string>>;
   /** A title that depends on the event. False leaves it out of the history of the record `of`. */

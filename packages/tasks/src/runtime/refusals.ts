@@ -44,12 +44,12 @@ const TIME = /^[1-4]\d{18}$/;
 const RAISE_FACTOR = 4;
 
 /** The task or command that helps with a code. */
-const FIXES: ReadonlyMap<string, string> = new Map([
-  ["EXPIRED", "chain.status"],
-  ["IN_DEFAULT", "finance.invoice.pay"],
-  ["MACHINE_STORAGE_QUOTA", "file.list"],
-  ["WARNING_UNACKNOWLEDGED", "unit.verify"],
-  ["CODE_USED", "unit.code.check"],
+const FIXES: ReadonlyMap<string, Suggestion> = new Map([
+  ["EXPIRED", { task: "chain.status" }],
+  ["IN_DEFAULT", { task: "finance.invoice.pay" }],
+  ["MACHINE_STORAGE_QUOTA", { task: "file.list", by: "The machine's owner" }],
+  ["CODE_USED", { task: "unit.code.check" }],
+  ["PARAMETER_OUT_OF_BOUNDS", { task: "governance.parameter.list" }],
 ]);
 
 /** Rewrites the error's message, advice and fix, and returns the error. Its code and details stay as they are. */
@@ -130,10 +130,8 @@ async function explanationOf(
       return parameter && latest ? { advice: `Choose a time no later than ${latest}.` } : {};
     case "CURRENCY_PAUSED":
       return await pausedCurrency(client);
-    default: {
-      const task = FIXES.get(code);
-      return { fix: task === undefined ? undefined : { task } };
-    }
+    default:
+      return { fix: FIXES.get(code) };
   }
 }
 

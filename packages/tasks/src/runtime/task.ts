@@ -61,8 +61,8 @@ export interface AnyTask {
   readonly inbox?: readonly InboxAction[];
   /** The kinds of event that the task corrects. A history offers it beside them, if its record fits the task. */
   readonly corrects?: readonly string[];
-  /** By error code, the task or command that fixes the error for the same record. */
-  readonly fixes?: Readonly<Record<string, string>>;
+  /** By error code, the task or command that fixes the error for the same record. `by` names another signer. */
+  readonly fixes?: Readonly<Record<string, string | Pick<Suggestion, "task" | "by">>>;
 }
 
 export interface Steps<F extends Fields, Result> extends AnyTask {
@@ -154,8 +154,9 @@ export async function runTask<T>(
     if (failure instanceof TransactionError && failure.code === "WRONG_STATUS")
       failure.advice = (await unlessUnreadable(statusAdvice(client, declaration, values))) ?? failure.advice;
     if (failure instanceof InputError || failure instanceof TransactionError) {
-      const name = declaration.fixes?.[failure.code];
-      const fix = name === undefined ? undefined : suggest(name, recordIdOf(declaration, values));
+      const declared = declaration.fixes?.[failure.code];
+      const named = typeof declared === "string" ? { task: declared } : declared;
+      const fix = named && { ...named, record: recordIdOf(declaration, values) };
       // The task's own fix is more specific than the one that explains a refusal of the ledger.
       failure.fix = failure instanceof InputError ? (failure.fix ?? fix) : (fix ?? failure.fix);
     }

@@ -149,13 +149,18 @@ export const bindMeter = task({
       const plan = await client.get(servicePlans, record.version);
       const own = (plan?.meters ?? []).filter((it) => it.maxRate !== undefined).map((it) => it.meter);
       const other = shown.find((it) => !own.includes(it.meter));
-      if (own.length === 0 || other !== undefined)
-        throw new InputError(
-          `the design of ${record.serial} declares no maximum rate for ${other?.meter ?? "any meter"}`,
-          "The design's owner declares the rates once, in the service plan.",
-          "METER_MISMATCH",
-          { fix: suggest("service.plan", idToText("vers", record.version), { maxRate: "hours=1/1h" }) },
-        );
+      const problem = `the design of ${record.serial} declares no maximum rate for ${other?.meter ?? "any meter"}`;
+      if (plan === undefined) {
+        const fix = suggest("service.plan", idToText("vers", record.version), { maxRate: "hours=1/1h" });
+        throw new InputError(problem, "The service plan declares the rates, once.", "METER_MISMATCH", {
+          fix: { ...fix, by: "The design's owner" },
+        });
+      }
+      if (own.length === 0 || other !== undefined) {
+        const advice = own.length === 0 ? "It takes no device." : `Use only: ${own.join(", ")}.`;
+        throw new InputError(problem, `Its service plan cannot change. ${advice}`, "METER_MISMATCH");
+      }
+
       const values = own.map((meter) => shown.find((it) => it.meter === meter) ?? { meter, value: 0 });
       return op("meter.bind", { unit, key, values });
     }),
@@ -179,14 +184,19 @@ export async function signReading(
 }
 
 function bindFix(unit: Id<"unit">) {
-  return { fix: suggest("service.meter.bind", idToText("unit", unit)) };
+  return { fix: { ...suggest("service.meter.bind", idToText("unit", unit)), by: "A certifier" } };
 }
 
 async function requireDevice(client: TaskClient, unit: Id<"unit">) {
   const device = (await client.get(unitUsage, unit))?.device;
   if (device !== undefined) return device;
   const message = `${await unitSerial(client, unit)} has no meter device`;
-  throw new InputError(message, "A certifier must bind one.", "METER_NOT_BOUND", bindFix(unit));
+  throw new InputError(
+    message,
+    "The owner must authorise a certifier to bind one.",
+    "METER_NOT_BOUND",
+    bindFix(unit),
+  );
 }
 
 /** Signs the values with the unit's device key, which must be a local key. */

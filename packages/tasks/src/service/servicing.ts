@@ -9,6 +9,7 @@ import { durationFromText, durationToText, equalBytes, type Id, idToText } from 
 import {
   type Certificate,
   certificates,
+  designVersions,
   designs,
   isEventName,
   METER_TOTAL_MAX,
@@ -184,13 +185,15 @@ export const declareServicePlan = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { version, unmeteredMax, conditions = [], standard, warranty } = input;
-      if ((await client.get(servicePlans, version)) !== undefined)
+      if ((await client.get(servicePlans, version)) !== undefined) {
+        const isPart = (await client.require(designVersions, version)).part !== undefined;
         throw new InputError(
           "this product already has a service plan",
           "A plan cannot change. Revise the part, or publish a new version of the design.",
           "DUPLICATE",
-          { fix: suggest("design.revise", idToText("vers", version)) },
+          { fix: suggest(isPart ? "part.revise" : "design.revise", idToText("vers", version)) },
         );
+      }
       const plan = { meters: plannedMeters(input), unmeteredMax, conditions, standard, warranty };
       const notes = [
         "The plan cannot be changed later. Units of earlier orders and jobs get only its meters and service intervals.",
@@ -268,9 +271,14 @@ async function findWorkshopCertificate(client: TaskClient, standard: Id<"stnd">)
   const { code } = await client.require(standards, standard);
   throw new InputError(
     `${await participantName(client, await client.me())} has no machine that is certified under ${code}`,
-    "A certifier must certify one first.",
+    "Appoint a certifier, and have it certify one.",
     "SERVICE_NOT_CERTIFIED",
-    { fix: suggest("certification.certificate.create") },
+    {
+      fix: {
+        ...suggest("certification.certificate.create", undefined, { kind: "machine" }),
+        by: "A certifier",
+      },
+    },
   );
 }
 

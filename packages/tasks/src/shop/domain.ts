@@ -7,15 +7,6 @@ export const shopDomain: Domain = {
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["rate-cards"],
-  operationTitles: {
-    "design.registerPart": "Save your file as a part that only you can order",
-    "order.buy": "Order from the shop",
-    "order.leaveAfterCheck": "Cancel the order after checking its file",
-    "rateCard.set": "Publish your prices",
-    "rateCard.withdraw": "Withdraw your prices from the shop",
-    "review.create": "Review the maker",
-    "review.reply": "Reply to a review",
-  },
   inbox: {
     "shop.checkout": {
       summary: "Place your saved order, now that the money has arrived",

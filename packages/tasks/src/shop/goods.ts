@@ -54,7 +54,8 @@ export async function designGoods(client: TaskClient, id: Id<"vers">): Promise<G
   for (const it of await warningLines(client.api, [idToText("vers", id)])) client.warn(it);
   if (typeof part !== "string") return { title, part };
   const fix = version.status === "RETIRED" ? undefined : suggest("trade.rfq.create", idToText("vers", id));
-  throw new InputError(`${title} has no price in the shop, because ${part}`, "", "NO_QUOTE", { fix });
+  const advice = fix === undefined ? "" : "A verified business can ask makers for quotes.";
+  throw new InputError(`${title} has no price in the shop, because ${part}`, advice, "NO_QUOTE", { fix });
 }
 
 /** Measures a file on this computer. The default unit is the file's own, or else millimetres. */

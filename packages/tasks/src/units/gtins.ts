@@ -31,7 +31,7 @@ async function requireRightToAssign(client: TaskClient, gtin: string): Promise<v
       `GTIN ${gtin} is not under a confirmed company prefix`,
       "A registrar can confirm one.",
       "PREFIX_UNCONFIRMED",
-      { fix: suggest("unit.gtin.confirm-prefix") },
+      { fix: { ...suggest("unit.gtin.confirm-prefix"), by: "A registrar" } },
     );
   if (equalBytes(brand, manufacturer)) return;
   if ((await client.get(gtinAuthorizations, { brand, gtin, manufacturer })) !== undefined) return;
@@ -40,7 +40,9 @@ async function requireRightToAssign(client: TaskClient, gtin: string): Promise<v
     `GTIN ${gtin} belongs to ${brandName}`,
     `${brandName} can let you use it.`,
     "GTIN_NOT_AUTHORIZED",
-    { fix: suggest("unit.gtin.authorize", undefined, { gtin, manufacturer: `${name}` }) },
+    {
+      fix: { ...suggest("unit.gtin.authorize", undefined, { gtin, manufacturer: `${name}` }), by: brandName },
+    },
   );
 }
 
@@ -57,7 +59,7 @@ export const authorizeGtin = task({
   examples: ["9521234000013 max --as mia"],
   input: AUTHORIZATION_FIELDS,
   execute: (_, input, run) => run.submitOnly(() => op("gtin.authorize", input)),
-  fixes: { PREFIX_UNCONFIRMED: "unit.gtin.confirm-prefix" },
+  fixes: { PREFIX_UNCONFIRMED: { task: "unit.gtin.confirm-prefix", by: "A registrar" } },
   report: ({ shown: { manufacturer } }) => `${manufacturer} can now assign the GTIN.`,
   output: (out) => ({ gtin: out.text("GTIN", (it) => it.input.gtin) }),
 });
@@ -96,7 +98,7 @@ async function unitsOfJob(client: TaskClient, job: Id<"job">): Promise<readonly 
 function alreadyAssigned(id: string, gtin: string, number: string, fix: Suggestion): InputError {
   const advice = "If that is wrong, its brand can remove it.";
   return new InputError(`${id} already has the GTIN ${gtin}/${number}`, advice, "GTIN_ALREADY_ASSIGNED", {
-    fix,
+    fix: { ...fix, by: "The brand" },
   });
 }
 

@@ -38,7 +38,7 @@ export const showCompanyPrefix = read({
       `no confirmed company prefix matches ${gtin}`,
       "A registrar can confirm one.",
       "NOT_FOUND",
-      { fix: suggest("unit.gtin.confirm-prefix") },
+      { fix: { ...suggest("unit.gtin.confirm-prefix"), by: "A registrar" } },
     );
   },
   isProven: true,

@@ -467,6 +467,39 @@ taskStories("recalls", {
     ).toEqual(["5\u00a0kg not in quarantine", "73.5\u00a0kg in quarantine"]);
   },
 
+  async "the advice for stock in quarantine leads to its despatch"(story) {
+    const mia = (line: string) => story.run(`${line} --as mia`);
+    const failure = (line: string) => story.failure(`${line} --as mia`);
+    const follow = (advice: string) => story.run(must(/Run `touchmark ([^`]+)`/.exec(advice)?.[1], advice));
+    await mia("part create TAP");
+    await mia("production lot import TAP 30 --number T-1");
+
+    for (const [reference, goods] of [
+      ["DN-Q1", "--part TAP=5"],
+      ["DN-Q2", "--lot T-1=5"],
+    ]) {
+      const despatch = `shipment despatch ${reference} --to max ${goods}`;
+      await mia("production lot quarantine T-1");
+      const advice = await failure(despatch);
+      expect(advice).not.toContain("name their batch");
+      await follow(advice);
+      await mia(despatch);
+    }
+
+    await mia("service recall create --lot T-1 --reason Leaks");
+    const advice = await failure("shipment despatch DN-Q3 --to max --part TAP=5");
+    expect(advice).toMatch(/release them.*name their batch.*acknowledge/is);
+    await follow(advice);
+    await mia("shipment despatch DN-Q3 --to max --lot T-1=5 --acknowledge-warnings");
+
+    // A suggested command without the shortage would accept all five.
+    const receipt = "shipment receive DN-Q3 --missing 1=2 --as max";
+    const warning = await story.failure(receipt);
+    expect(warning).toContain("--acknowledge-warnings");
+    expect(warning).not.toContain("Run `");
+    await story.run(`${receipt} --acknowledge-warnings`);
+  },
+
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {
     const run = (line: string) => story.run(`${line} --as mia`);
     const imported = async (supplier: string) =>
