@@ -9,8 +9,8 @@ import { durationFromText, durationToText, equalBytes, type Id, idToText } from 
 import {
   type Certificate,
   certificates,
-  designVersions,
   designs,
+  designVersions,
   isEventName,
   METER_TOTAL_MAX,
   METERS,

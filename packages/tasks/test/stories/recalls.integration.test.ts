@@ -487,9 +487,9 @@ taskStories("recalls", {
     }
 
     await mia("service recall create --lot T-1 --reason Leaks");
-    const advice = await failure("shipment despatch DN-Q3 --to max --part TAP=5");
-    expect(advice).toMatch(/release them.*name their batch.*acknowledge/is);
-    await follow(advice);
+    const recalled = await failure("shipment despatch DN-Q3 --to max --part TAP=5");
+    expect(recalled).toMatch(/release them.*name their batch.*acknowledge/is);
+    await follow(recalled);
     await mia("shipment despatch DN-Q3 --to max --lot T-1=5 --acknowledge-warnings");
 
     // A suggested command without the shortage would accept all five.
