@@ -4,6 +4,7 @@ import {
   Amount,
   boolean,
   DAY,
+  digestSchema,
   idSchema,
   list,
   Nanos,
@@ -105,6 +106,8 @@ const inboxNotice = tuple({
   deadline: optional(Nanos.schema),
   notice: trailing(tuple(announcement)),
   group: trailing(choice(INBOX_GROUPS)),
+  /** Tells the item from others with the same action. It does not reveal the item's record. */
+  key: trailing(digestSchema),
 });
 export type InboxNotice = ValueOf<typeof inboxNotice>;
 

@@ -46,7 +46,12 @@ function numbered(names: readonly string[]): readonly string[] {
 /** An order's notice has its own email. */
 function namesOf(items: readonly InboxNotice[]): readonly string[] {
   const others = items.filter((it) => it.notice === undefined && !IGNORED.includes(it.action));
-  return numbered(others.map((it) => `${it.action}:${it.group}:${it.deadline}`));
+  return numbered(others.map(nameOf));
+}
+
+/** A node of release 0.10.0 sends no key. */
+function nameOf({ action, group, deadline, key }: InboxNotice): string {
+  return `${action}:${group}:${deadline}:${key && bytesToHex(key)}`;
 }
 
 /** For example "Warnings: 2". */

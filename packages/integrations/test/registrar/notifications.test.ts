@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { InboxNotice } from "@touchmark/api";
-import { DAY, Nanos, toId } from "@touchmark/core";
+import { DAY, Nanos, toDigest, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import type { Mail } from "../../src/registrar/mailer.ts";
 import { INBOX_MAIL_INTERVAL_MS, Notifications } from "../../src/registrar/notifications.ts";
@@ -155,4 +155,21 @@ test("I-24 the email about a funded checkout has only fixed links, and still men
     ["/inbox", "/account"],
     ["/checkout/saved", "/inbox", "/account"],
   ]);
+});
+
+test("I-24 attack: in a flooded inbox, a recall that has ended does not suppress the email about the next one", async () => {
+  const server = new Server();
+  const recall = (key: number): InboxNotice => ({
+    action: "recall.read",
+    group: "warnings",
+    deadline: undefined,
+    key: toDigest(new Uint8Array(32).fill(key)),
+  });
+
+  for (const [time, items] of [[recall(1)], [], [recall(2)], [recall(2)]].entries()) {
+    const nowMs = (time + 1) * INBOX_MAIL_INTERVAL_MS;
+    await server.notifications.remind(account, { items, isWholeInbox: false }, nowMs);
+  }
+
+  expect(server.sent).toHaveLength(2);
 });

@@ -77,15 +77,18 @@ const CURSOR_CIPHER = "id-aes256-wrap-pad";
 const CURSOR_IV = Buffer.from("a65959a6", "hex");
 const INVALID_AFTER = "`after` must be the `next` value of the previous page.";
 
+/** A key for one purpose, which changes when the ledger secret rotates. */
+export function derivedKey(chain: ChainReader, salts: SecretHolder, purpose: string): Uint8Array {
+  const { secret } = requireSaltSource(salts, chain.view, chain.height);
+  return createHmac("sha256", secret).update(purpose).digest();
+}
+
 /**
  * N-174: encrypts the hex cursors of a list that skips hidden records. A cursor can be a hidden id, and a caller
  * that could choose where a page starts would find such ids by bisection. All nodes derive the same key.
  */
 export function cursorCipher(chain: ChainReader, salts: SecretHolder, invalidText = INVALID_AFTER) {
-  const key = () =>
-    createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret)
-      .update("list cursor")
-      .digest();
+  const key = () => derivedKey(chain, salts, "list cursor");
   return {
     encrypt: (cursor: string) => createCipheriv(CURSOR_CIPHER, key(), CURSOR_IV).update(cursor, "hex", "hex"),
     decrypt(cursor: string): string {

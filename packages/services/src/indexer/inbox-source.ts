@@ -87,6 +87,8 @@ type RecordRule<Kind extends IdKind, V> = {
    * independently need separate rules.
    */
   readonly deadline?: Describe<Kind, V, Nanos | undefined>;
+  /** Set if a record has no entries after its deadline, although no event ends it. Reads then skip the record. */
+  readonly endsAtDeadline?: boolean;
   /** The other kinds of record that its entries name. */
   readonly about?: readonly IdKind[];
   /** The parties whose queues the participant reads. By default it reads its own. */
@@ -136,9 +138,13 @@ export function recordSource<Kind extends IdKind, V>(
 
   async function find(queue: string, read: InboxRead, start: QueuePlace, limit: number) {
     const { sql, ctx } = read;
+    const nowMs = toMilliseconds(ctx.now);
+    const hasEndedRecords = rule.endsAtDeadline === true && start.due < nowMs;
+    const first = hasEndedRecords ? { due: nowMs, record: "" } : start;
+
     const places: QueuePlace[] = [];
     for (const party of partyTexts((await rule.readsFor?.(read)) ?? [ctx.acting])) {
-      const rows = await sql.query(QUEUE_RANGE, [party, queue, start.due, start.record, limit]);
+      const rows = await sql.query(QUEUE_RANGE, [party, queue, first.due, first.record, limit]);
       places.push(...rows.map((it) => ({ due: numberIn(it, "due"), record: textIn(it, "record") })));
     }
     if (places.length === 0) return [];

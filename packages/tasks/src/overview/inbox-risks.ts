@@ -18,7 +18,6 @@ const WITHOUT_RISK = new Set<InboxAction>([
   "contract.terminate",
   "delegation.accept",
   "design.accept",
-  "lot.decide",
   "lot.inspect",
   "lot.resolve",
   "machine.accept",

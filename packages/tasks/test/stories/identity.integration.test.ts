@@ -269,7 +269,9 @@ taskStories("identity", {
     expect(await notices("registrar")).toBeUndefined();
     await story.example(identity.enableNotifications);
     expect(await notices("registrar")).toEqual({
-      items: [{ action: "hold.post", deadline: expect.any(BigInt), group: expect.any(String) }],
+      items: [
+        { action: "hold.post", deadline: expect.any(BigInt), group: "own", key: expect.any(Uint8Array) },
+      ],
       next: [],
       isComplete: true,
     });

@@ -1,3 +1,4 @@
+import { createHmac } from "node:crypto";
 import {
   dealOf,
   getInbox,
@@ -10,7 +11,7 @@ import {
   searchNames,
 } from "@touchmark/api";
 import { entityOfId } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, toDigest } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { businessTime, type LinkedEntity } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
@@ -23,7 +24,7 @@ import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, inboxIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { cursorCipher, recordAt } from "../state-queries.ts";
+import { cursorCipher, derivedKey, recordAt } from "../state-queries.ts";
 
 /** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
 function withDeals(
@@ -128,8 +129,15 @@ export const RECORD_ROUTES: readonly Route[] = [
     viewer.requireNotifier(participant, registrar);
 
     const { items, next, isComplete } = await readInbox(service, participant, page);
+    const secret = derivedKey(service.chain, service.salts, "inbox item");
+    const keyOf = (action: string, record: string) => {
+      const item = `${idToText("acct", participant)} ${action} ${record}`;
+      return toDigest(createHmac("sha256", secret).update(item).digest());
+    };
+
     return {
-      items: items.map(({ action, deadline, notice, group }) => ({
+      items: items.map(({ action, record, deadline, notice, group }) => ({
+        key: keyOf(action, record),
         action,
         group,
         deadline,

@@ -1,5 +1,5 @@
 /** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
-import { DAY } from "@touchmark/core";
+import { addNanos, DAY, Duration, type Nanos } from "@touchmark/core";
 import {
   lots,
   type PurchaseOrder,
@@ -29,27 +29,39 @@ function* purchaseEntries(
   yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
 }
 
-const SHORT_RECEIPT_NOTICE = 7n * DAY;
+/** How long the inbox reports a shipment that was received short, or reversed. */
+const NOTICE_TERM = Duration.of(7n * DAY);
+
+function noticeEnd({ endedAt }: Shipment): Nanos | undefined {
+  return endedAt === undefined ? undefined : addNanos(endedAt, NOTICE_TERM);
+}
+
+function isInNotice(ctx: InboxContext, shipment: Shipment): boolean {
+  const end = noticeEnd(shipment);
+  return end !== undefined && ctx.now <= end;
+}
+
+function isShortLot({ goods, receipt }: Shipment["items"][number]): boolean {
+  return goods.kind === "lot" && receipt !== undefined && receipt.missing + receipt.damaged > 0;
+}
 
 /** For the sender. The entry stays until it has dealt with its quarantined lots or, if there were none, for a week. */
-function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Shipment): Iterable<InboxEntry> {
-  const suspect = items.flatMap(({ goods, receipt }) =>
-    goods.kind === "lot" && receipt && receipt.missing + receipt.damaged > 0 ? [ctx.get(lots, goods.id)] : [],
-  );
+function* shortReceiptEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
+  const short = shipment.items.filter(isShortLot);
+  const suspect = short.flatMap(({ goods }) => (goods.kind === "lot" ? [ctx.get(lots, goods.id)] : []));
+
   if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner)))
     yield entry(
       "shipment.short",
       undefined,
       "The missing or damaged goods stay in quarantine until you release them or write them off.",
     );
-  else if (suspect.length === 0 && endedAt !== undefined && ctx.now <= endedAt + SHORT_RECEIPT_NOTICE)
+  else if (suspect.length === 0 && isInNotice(ctx, shipment))
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
 }
 
-const REVERSAL_NOTICE = 7n * DAY;
-
-function* reversalEntries(ctx: InboxContext, { endedAt }: Shipment): Iterable<InboxEntry> {
-  if (endedAt !== undefined && ctx.now <= endedAt + REVERSAL_NOTICE)
+function* reversalEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
+  if (isInNotice(ctx, shipment))
     yield entry("shipment.reversed", undefined, "The shipment can no longer be received.");
 }
 
@@ -106,11 +118,18 @@ export const PURCHASING_INBOX: readonly InboxSource[] = [
       ownSigned: ({ items, sender }) =>
         items.some((it) => it.receipt && it.receipt.accepted < it.quantity) ? [sender] : [],
     },
+    deadline: (it) => (it.items.some(isShortLot) ? undefined : noticeEnd(it)),
+    endsAtDeadline: true,
     entries: shortReceiptEntries,
   }),
   recordSource("ship", shipments, {
     name: "reversal",
-    parties: { ownSigned: ({ reversal, receiver }) => (reversal === "DONE" ? [receiver] : []) },
+    parties: {
+      ownUnsigned: (it) => (it.reversal === "DONE" && isExpected(it) ? [it.receiver] : []),
+      addressed: (it) => (it.reversal === "DONE" ? [it.receiver] : []),
+    },
+    deadline: noticeEnd,
+    endsAtDeadline: true,
     entries: reversalEntries,
   }),
 ];

@@ -116,7 +116,13 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
       isEnding: expect.any(Boolean),
     };
     expect((await registrar.api.call(getInboxNotices, query)).items).toEqual([
-      { action: "shop.receive", deadline: expect.any(BigInt), notice, group: "own" },
+      {
+        action: "shop.receive",
+        deadline: expect.any(BigInt),
+        notice,
+        group: "own",
+        key: expect.any(Uint8Array),
+      },
     ]);
   },
 };
