@@ -116,7 +116,9 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
       return `participant approval approve ${id}`;
     };
     const sendBack = await ask("shipment return DN1 --goods ROD=10 --reason Bent --reference RT1");
-    expect(await story.run("inbox --as ada")).toMatch(/Return received goods.*transfer of 10\spcs/);
+    expect(await story.run("inbox --as ada")).toMatch(
+      /Return or correct received goods.*transfer of 10\spcs/,
+    );
     expect(await story.run("participant approval list --as ada")).toMatch(
       /goods of .*DN1.*transfer of 10\spcs/,
     );

@@ -1,13 +1,12 @@
 import { operationPurpose } from "@touchmark/client/text";
 import { must } from "@touchmark/core";
 import { type Op, registry } from "@touchmark/state";
+import { loadAllTasks } from "@touchmark/tasks/internal/domains";
+import { describeOperations, operationTitle } from "@touchmark/tasks/internal/operations";
 import { expect, test, vi } from "vitest";
-import { SAMPLES } from "../../state/test/wire/samples/all.ts";
-import { SAMPLE_TIME, sampleId } from "../../state/test/wire/samples/sample.ts";
-import { loadAllTasks } from "../src/domains.ts";
-import { describeOperations } from "../src/operations/describe.ts";
-import { operationTitle } from "../src/operations/titles.ts";
-import { offlineClient } from "./offline-client.ts";
+import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";
+import { SAMPLE_TIME, sampleId } from "../../packages/state/test/wire/samples/sample.ts";
+import { offlineClient } from "../../packages/tasks/test/offline-client.ts";
 
 /** Field names, statuses and cryptography, which only a specification mentions. */
 const SPECIFICATION_WORDS = /`|\b[a-z]+[A-Z]|\b(?!GTIN)[A-Z]{4,}\b|25519|digest|parameter|possession/;
