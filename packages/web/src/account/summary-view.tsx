@@ -11,16 +11,19 @@ interface SummaryProps {
   readonly summary: Summary;
   /** These follow the summary's lines. */
   readonly items?: DetailItems;
+  /** The heading directly above, which the summary does not repeat. */
+  readonly under?: string | undefined;
 }
 
 export function SummaryView({
   summary: { title, lines, notes = [], warnings = [], needsAcknowledgement },
   items = [],
+  under,
 }: SummaryProps) {
   const all: DetailItems = [...lines.map((it) => [capitalize(it.label), it.value] as const), ...items];
   return (
     <div class="stack-tight">
-      <h3>{title}</h3>
+      {title !== under && <h3>{title}</h3>}
       {warnings.map((it) => (
         <Notice tone={needsAcknowledgement ? "danger" : "warning"}>{it}</Notice>
       ))}

@@ -75,7 +75,8 @@ function ReviewStep({
   chain,
   answer,
   actor,
-}: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
+  title,
+}: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string; readonly title: string }) {
   const { summaries, ops, planned, signedBy, passphrase } = review;
   const isVerified = useMe()?.isVerified ?? false;
   const isStaff = useWorkplace()?.company.record.name === actor;
@@ -97,7 +98,10 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      {isVerified && described.map((summary) => <SummaryView summary={summary} />)}
+      {isVerified &&
+        described.map((summary, at) => (
+          <SummaryView summary={summary} under={at === 0 ? title : undefined} />
+        ))}
       {hasWarnings && (
         <Checkbox
           required
@@ -156,7 +160,7 @@ export function ActionDialog() {
     <Dialog class="action-dialog" title={title} onClose={dismiss}>
       <Focused key={keyOf(step)}>
         {step.kind === "review" ? (
-          <ReviewStep {...step} actor={actor} />
+          <ReviewStep {...step} actor={actor} title={title} />
         ) : (
           <>
             {step.kind === "working" && <ProgressView progress={step.progress} />}
