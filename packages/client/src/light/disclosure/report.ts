@@ -199,7 +199,7 @@ function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDiscl
   return [
     "Anything that happened in the channel later, such as a recall or a theft report",
     isSuperseded === undefined &&
-      "Whether the channel was closed, or changed its validators, after this proof was made",
+      "Whether the channel changed its validators or was closed after this proof was made",
     choices === undefined && "When the record was true, and its seals, certificates and recalls",
     producer !== undefined &&
       !vouchers.some((it) => it.name === producer) &&
