@@ -60,12 +60,22 @@ const ONE_INITIAL_CHUNK: Rolldown.OutputOptions = {
   codeSplitting: { groups: [{ name: "initial", tags: ["$initial"] }] },
 };
 
+/** The shop is the first page of most visitors, and would otherwise need 25 small chunks. */
+const ONE_SHOP_CHUNK: Rolldown.OutputOptions = {
+  codeSplitting: {
+    groups: [
+      { name: "initial", tags: ["$initial"], priority: 1 },
+      { name: "shop", test: /[/\\](?:start-page|storefront)\.tsx$/ },
+    ],
+  },
+};
+
 /** The passport is built separately, so that it shares no chunk with the app and stays small. */
 async function buildPage(
   page: string,
   outDir: string,
   emptyOutDir: boolean,
-  output: Rolldown.OutputOptions = {},
+  output: Rolldown.OutputOptions,
 ): Promise<void> {
   const { build } = await import("vite");
   await build({
@@ -93,7 +103,7 @@ async function buildStaticPassport(outDir: string): Promise<void> {
 async function buildAll(outDir: string, emptyOutDir: boolean): Promise<void> {
   // Tests set NODE_ENV to "test", with which Vite would put source locations into every page.
   process.env["NODE_ENV"] = "production";
-  await buildPage("index.html", outDir, emptyOutDir);
+  await buildPage("index.html", outDir, emptyOutDir, ONE_SHOP_CHUNK);
   await buildPage("passport.html", outDir, false, ONE_INITIAL_CHUNK);
   await buildStaticPassport(join(outDir, "static"));
   writeLicences(join(outDir, "licences"), bundledFiles);

@@ -203,7 +203,7 @@ async function misplacedCommand(
   const advice = [
     "Did you mean:",
     ...paths.map((it) => `  ${it}`),
-    "Run `touchmark --help` for all commands.",
+    "Run `touchmark --help --all` for all commands.",
   ];
   return usageError(`unknown command '${name}'`, advice.join("\n"));
 }

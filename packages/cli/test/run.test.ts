@@ -4,6 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { writeDurably } from "@touchmark/client/native";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { TOP_LEVEL_NAMES } from "../src/top-level.ts";
 import { type RunResult, TestUser } from "./support/test-io.ts";
 
 const MANIFEST = readFileSync(new URL("../package.json", import.meta.url), "utf8");
@@ -40,6 +41,23 @@ describe("the command line", () => {
     const { code, out, err } = await runWith(argument);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toContain("Usage: touchmark");
+  });
+
+  test.each(["--help", "--json --help"])("%s lists only the everyday commands and options", async (line) => {
+    const { out } = await runWith(...line.split(" "));
+    const names = ["order", "node", "--json", "governance", "--read-as"];
+    expect(names.filter((it) => out.includes(`\n  ${it} `))).toEqual(["order", "node", "--json"]);
+    expect(out).toContain("touchmark --help --all");
+  });
+
+  test("--help --all lists every command and option", async () => {
+    const { code, out } = await runWith("--help", "--all");
+    expect(code).toBe(0);
+    expect([...TOP_LEVEL_NAMES, "--read-as"].filter((it) => !out.includes(`\n  ${it} `))).toEqual([]);
+  });
+
+  test("a command that the short help omits is still suggested", async () => {
+    expect((await runWith("governanse")).err).toContain("Did you mean governance?");
   });
 
   test("no arguments prints the version and the help", async () => {

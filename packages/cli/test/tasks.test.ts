@@ -20,7 +20,7 @@ const TOP_LEVEL_MAX = 25;
 
 test("the help fits on one screen", async () => {
   const user = new TestUser();
-  const lines = (await user.run("--help").finally(() => user.stop())).out.trimEnd().split("\n");
+  const lines = (await user.run("--help", "--all").finally(() => user.stop())).out.trimEnd().split("\n");
   expect(lines.length).toBeLessThanOrEqual(HELP_LINES_MAX);
   expect(lines.filter((it) => it.length > 80)).toEqual([]);
   expect(TOP_LEVEL_NAMES.length).toBeLessThanOrEqual(TOP_LEVEL_MAX);

@@ -38,15 +38,26 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   dave: { roles: [] },
 };
 
+/** The five people who design, make, inspect and buy the demo's hinge. */
+const MAIN_PARTICIPANTS = ["ada", "ben", "mia", "ivo", "cy"];
+
+interface ListedParticipant {
+  readonly name: string;
+  readonly about: string;
+  /** A newcomer sees it before the others. */
+  readonly isMain: boolean;
+}
+
 /** The participants that a user can act as. */
-export function listedParticipants(validators: number): readonly { name: string; about: string }[] {
+export function listedParticipants(validators: number): readonly ListedParticipant[] {
   return [
     ...Object.entries(PARTICIPANTS).flatMap(([name, { about }]) =>
-      about === undefined ? [] : [{ name, about }],
+      about === undefined ? [] : [{ name, about, isMain: MAIN_PARTICIPANTS.includes(name) }],
     ),
     ...Array.from({ length: validators }, (_, index) => ({
       name: `operator-${index}`,
       about: "runs a validator and votes",
+      isMain: false,
     })),
   ];
 }

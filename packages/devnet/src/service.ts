@@ -5,6 +5,7 @@ import type { DevnetChannel } from "./channel.ts";
 import { apiUrl, mailViewerUrl, serviceUrl } from "./devnet-home.ts";
 import { giveMoney } from "./faucet.ts";
 import { listenOnLoopback } from "./listen.ts";
+import { emailedCode } from "./mail.ts";
 import { listedParticipants } from "./participants.ts";
 import type { DevnetServers } from "./servers.ts";
 import { EQUIPMENT_ROUTES } from "./service-equipment.ts";
@@ -20,13 +21,15 @@ const ROUTES: Readonly<Record<string, Handler>> = {
   ...EQUIPMENT_ROUTES,
   "GET /participants": (actors) =>
     Promise.all(
-      listedParticipants(actors.devnet.validators).map(async ({ name, about }) => ({
-        name,
-        about,
-        seed: bytesToHex((await actors.secret(name)).bytes),
+      listedParticipants(actors.devnet.validators).map(async (participant) => ({
+        ...participant,
+        seed: bytesToHex((await actors.secret(participant.name)).bytes),
       })),
     ),
-  "GET /mail-viewer": (actors) => Promise.resolve({ url: mailViewerUrl(actors.devnet) }),
+  "GET /emailed-code": async (actors, query) => ({
+    code: await emailedCode(actors, query.get("email") ?? ""),
+    mailbox: mailViewerUrl(actors.devnet),
+  }),
   "POST /fund": async (actors, query) => {
     await giveMoney(actors, [accountId(query.get("account") ?? "")], GIFT);
     return {};

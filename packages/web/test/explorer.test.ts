@@ -1,5 +1,8 @@
+import type { TransactionSummary } from "@touchmark/api";
+import { Height, Nanos, toTxid } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { parseApiReference, requestPath } from "../src/explorer/openapi.ts";
+import { collapsePrivateRuns } from "../src/explorer/private-runs.ts";
 import { timeAxisOf } from "../src/explorer/time-axis.ts";
 
 test("the API reference drops paths that could leave the node or break out of a shell command", () => {
@@ -30,3 +33,31 @@ test.each([[[0]], [[-1_300_000, 0, 420_000, 7_900_000]], [[-3, 0]], [[0, 3_600e9
     expect(values.map(percentOf).filter((it) => !(it >= 0 && it <= 100))).toEqual([]);
   },
 );
+
+test("consecutive private transactions share a row, until a readable one or another status follows", () => {
+  const summary = (at: number, changes: Partial<TransactionSummary> = {}): TransactionSummary => ({
+    txid: toTxid(new Uint8Array(32).fill(at)),
+    height: Height.of(at),
+    time: Nanos.of(0n),
+    status: "ok",
+    participant: undefined,
+    operations: [],
+    ...changes,
+  });
+  const readable = { operations: ["pay.transfer"] };
+  const rows = collapsePrivateRuns([
+    ...[8, 7, 6].map((at) => summary(at)),
+    summary(5, { status: "failed" }),
+    summary(4),
+    ...[3, 2].map((at) => summary(at, readable)),
+    summary(1),
+  ]);
+  expect(rows.map((row) => row.run?.map((it) => it.height) ?? row.height)).toEqual([
+    [8, 7, 6],
+    5,
+    4,
+    3,
+    2,
+    1,
+  ]);
+});

@@ -18,7 +18,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   const cli = (line: string) => () => devnet.run(line);
   // Each text, with its words for the shop and for the domains that stay disabled.
   const texts = [
-    [cli("--help"), ["rate cards"], ["advances"]],
+    [cli("--help --all"), ["rate cards"], ["advances"]],
     [
       cli("config completion bash"),
       ['" order buy"', '" chain op order buy"'],
@@ -95,6 +95,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await page.getByRole("link", { name: "Custom order" }).waitFor();
 
   await devnet.run("governance proposal create enable-domain shop --as operator-0");
+  await menu.getByText("More pages").click();
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
   await devnet.run("order create Spacer --maker mia --price 5 --as cy");
   await menu.getByRole("link", { name: "Rate card" }).click();

@@ -1,3 +1,4 @@
+import { op } from "@touchmark/client";
 import { Amount, bytesToHex, Duration, HOUR, idToText } from "@touchmark/core";
 import { balances, storeKey } from "@touchmark/state";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
@@ -11,6 +12,9 @@ const { actors } = await webDevnet();
 
 test("an overdraft is explained, a transfer heads the statement, and the statement's CSV adds up to the balance", async () => {
   const ivo = await clientOf("ivo");
+  // A statement of fewer than five rows has no download.
+  const cent = op("pay.transfer", { to: actors.account("bob"), currency: "EUR", amount: Amount.of(1) });
+  for (let count = 0; count < 3; count++) await ivo.submit("pay", crypto.randomUUID(), () => cent);
   const { free, held } = await balanceOf(ivo);
   const page = await visit("/balances", "ivo");
   const overdraft = submitForm(page, "Send money", { Recipient: "carol", Amount: "99999999" });

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { pdfText } from "../../support/pdf.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
-import { button, card, downloaded, fill, press, savedText, submitForm } from "./support/controls.ts";
+import { button, card, downloaded, fill, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const devnet = await webDevnet();
@@ -129,9 +129,8 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
     .waitFor();
   await checkLayout(page, "supply chain");
   await page.getByRole("link", { name: "Deliveries" }).click();
-  expect(await savedText(button(page, "Download CSV"))).toContain(
-    `max,,${material},${material},Shipped,2 kg`,
-  );
+  const delivery = page.getByRole("region", { name: "Deliveries" }).getByRole("row").nth(1);
+  await delivery.filter({ hasText: new RegExp(`max.*${material}.*Shipped.*2\\skg`) }).waitFor();
   await alterResponses(page, "**/v1/trace?*", (it) =>
     JSON.stringify({ ...JSON.parse(it), isComplete: false }),
   );

@@ -2,14 +2,39 @@ import { createHash, randomUUID } from "node:crypto";
 import { idToText, must } from "@touchmark/core";
 import { resolveVersion } from "@touchmark/tasks";
 import { readDesignPage } from "@touchmark/tasks/internal/designs";
+import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
-import { actAs, goTo, openTab, recordRequests, settled, visit } from "./support/browser.ts";
+import { actAs, DESKTOP, goTo, openTab, PHONE, recordRequests, settled, visit } from "./support/browser.ts";
 import { button, downloaded, fill, press } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName } from "./support/devnet.ts";
 
+/** A card loads its image and price only when it is in the window. */
+async function checkCardsLoadInView(page: Page): Promise<void> {
+  await page.setViewportSize(PHONE);
+  await goTo(page, "/");
+  const cards = page.locator(".design-card");
+  await cards.first().scrollIntoViewIfNeeded();
+  await cards
+    .first()
+    .getByText(/delivered|Price on request/)
+    .waitFor();
+  await settled(page);
+  expect(await cards.last().innerHTML()).not.toMatch(/<img|delivered|Price on request/);
+  expect(await button(page, "Download CSV").count()).toBe(0);
+
+  await cards.last().scrollIntoViewIfNeeded();
+  await cards
+    .last()
+    .getByText(/delivered|Price on request/)
+    .waitFor();
+  await page.setViewportSize(DESKTOP);
+}
+
 test("a buyer searches and sorts the catalogue, and follows a remix to its maker", async () => {
-  const page = await visit("/?q=gear+teeth", "cy");
+  const page = await visit("/unknown", "cy");
+  await checkCardsLoadInView(page);
+  await goTo(page, "/?q=gear+teeth");
   await page.getByLabel("Sort by").selectOption("Highest royalty");
   const titles = page.locator(".design-card-title");
   await titles.first().filter({ hasText: "Herringbone" }).waitFor();

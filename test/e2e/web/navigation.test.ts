@@ -21,12 +21,19 @@ test("the menu has the pages of a participant's roles and records, and the foote
   const page = await visit("/unknown");
   await page.getByRole("heading", { name: "Page not found" }).waitFor();
   expect(await menuOf(page)).toEqual(["Shop", "Upload for a price", "Check a product"]);
+  const firstPeople = await page.getByLabel("Act as").locator("optgroup").first().locator("option").all();
+  const names = await Promise.all(firstPeople.map((it) => it.getAttribute("value")));
+  expect(names).toEqual(["ada", "ben", "mia", "ivo", "cy"]);
 
   const expectMenu = async (name: string, matcher: unknown) => {
     await actAs(page, name);
     await expect.poll(() => menuOf(page), { timeout: 30_000 }).toEqual(matcher);
   };
-  await expectMenu("mia", expect.arrayContaining(["Home", ...CUSTOMER, "Rate card", "Workshop"]));
+  await expectMenu("mia", expect.arrayContaining(["Home", "Shop", "Orders", "Rate card", "Workshop"]));
+  // This maker has no machine, and has bought nothing from a supplier.
+  await expectMenu("moe", expect.not.arrayContaining(["Purchase orders"]));
+  await page.getByText("More pages").click();
+  await expectVisible(page.getByRole("list", { name: "More pages" }).getByText("Purchase orders"));
   await expectMenu("certifier", expect.arrayContaining(["Certificates", "Programmes", "Audits"]));
   // The inspector has no role, but owns an instrument.
   await expectMenu("ivo", expect.arrayContaining(["Workshop"]));

@@ -28,10 +28,11 @@ test("the list of pages has every route of the app", () => {
   expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
 });
 
-/** Every table has a download, with complete ids and loaded values. */
+/** Every table of five rows or more has a download, with complete ids and loaded values. */
 async function checkCsvDownloads(page: Page, name: string): Promise<void> {
   const buttons = await button(page, "Download CSV").all();
-  expect.soft(buttons.length, name).toBeGreaterThanOrEqual(await page.locator("table.table:visible").count());
+  const tables = page.locator("table.table:visible:has(> tbody > tr:nth-child(5))");
+  expect.soft(buttons.length, name).toBeGreaterThanOrEqual(await tables.count());
   for (const it of buttons) {
     const text = await savedText(it);
     await button(page, "Preparing CSV…").waitFor({ state: "detached" });

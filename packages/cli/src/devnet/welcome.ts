@@ -17,8 +17,6 @@ import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
 
 const NETWORK = "devnet";
-/** The tutorial's participants. The whole list would not fit on one screen. */
-const FIRST_PARTICIPANTS = ["ada", "mia", "ivo", "cy"];
 
 /**
  * Saves the devnet as a network, so that other commands need no flags. It never displaces the user's own
@@ -82,7 +80,7 @@ export function printWelcome(
     "",
     "--as chooses the participant that signs and reads, such as:",
     ...listedParticipants(devnet.validators)
-      .filter((it) => FIRST_PARTICIPANTS.includes(it.name))
+      .filter((it) => it.isMain)
       .map(({ name, about }) => `  ${name.padEnd(5)}${about}`),
   );
 }

@@ -13,6 +13,19 @@ import { devnetParticipants } from "./devnet-participants.ts";
 import { isApplicant, signInOf, storedKey, storedKeys } from "./stored-keys.ts";
 import "./account-menu.css";
 
+function ParticipantGroup({ label, isMain }: { readonly label: string; readonly isMain: boolean }) {
+  const participants = devnetParticipants.value.filter((it) => it.isMain === isMain);
+  return (
+    <optgroup label={label}>
+      {participants.map(({ name, about }) => (
+        <option key={name} value={name}>
+          {name} · {about}
+        </option>
+      ))}
+    </optgroup>
+  );
+}
+
 /** It has no participants to list on any other network. */
 function DevnetSwitcher() {
   const key = useConnection()?.key;
@@ -43,13 +56,8 @@ function DevnetSwitcher() {
           ))}
         </optgroup>
       )}
-      <optgroup label="Devnet test participants">
-        {devnetParticipants.value.map(({ name, about }) => (
-          <option key={name} value={name}>
-            {name} · {about}
-          </option>
-        ))}
-      </optgroup>
+      <ParticipantGroup label="People of the demo" isMain />
+      <ParticipantGroup label="Other test participants" isMain={false} />
     </select>
   );
 }

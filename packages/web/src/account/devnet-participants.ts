@@ -7,6 +7,7 @@ import { callDevnet, isDevnet } from "../network/devnet.ts";
 export interface DevnetParticipant {
   readonly name: string;
   readonly about: string;
+  readonly isMain: boolean;
   readonly seed: string;
 }
 

@@ -43,7 +43,7 @@ export interface Destination {
   /** The navigation shows it to anyone with one of these traits. Others find it in the footer. */
   readonly shownTo: readonly Trait[];
   readonly departments?: "all" | readonly (typeof DEPARTMENTS)[number][];
-  /** A factory's navigation omits it until a record of one of these entities mentions the factory. */
+  /** A factory's navigation has it under "More pages" until a record of one of these entities mentions the factory. */
   readonly usedWith?: readonly ListedEntity<unknown, unknown>[];
   /** A visitor can open it. */
   readonly isPublic?: boolean;

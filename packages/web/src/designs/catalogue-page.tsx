@@ -1,4 +1,4 @@
-import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { DESIGN_SORTS, searchDesigns } from "@touchmark/api";
 import { parseMoney } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
 import { Box, Search, SearchX, X } from "lucide-preact";
@@ -28,11 +28,7 @@ const SORTS = [
   { value: "price-desc", label: "Highest royalty" },
 ];
 
-async function findDesigns(
-  client: TaskClient,
-  { q, tag, policy, sort, max, currency, after }: Query,
-  limit = DESIGNS_PER_PAGE,
-) {
+async function findDesigns(client: TaskClient, { q, tag, policy, sort, max, currency, after }: Query) {
   const format = max || currency ? await client.currency(currency) : undefined;
   return await client.api.call(searchDesigns, {
     q: q?.trim(),
@@ -42,7 +38,7 @@ async function findDesigns(
     currency: format?.code,
     maxPrice: max && format ? parseMoney(max.trim(), format) : undefined,
     after,
-    limit,
+    limit: DESIGNS_PER_PAGE,
   });
 }
 
@@ -94,12 +90,7 @@ export function CataloguePage() {
             {items.length === 0 && next !== undefined && (
               <p>No designs match at these prices. The search continues on the next page.</p>
             )}
-            {items.length > 0 && (
-              <DesignGrid
-                designs={items}
-                allDesigns={(after) => findDesigns(client, { ...query, after }, SEARCH_PAGE_MAX)}
-              />
-            )}
+            {items.length > 0 && <DesignGrid designs={items} />}
             <Pager next={next} />
           </>
         )}

@@ -1,47 +1,57 @@
 import type { FoundDesign } from "@touchmark/api";
-import type { PageReader } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { useSlot } from "../declarations/slot.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
-import { catalogueEntry, DesignImage } from "../records/design-image.tsx";
+import { BlobImage, catalogueEntry, DesignImage } from "../records/design-image.tsx";
 import { ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { DownloadCsv } from "../ui/tables/download-csv.tsx";
-import type { Column } from "../ui/tables/table.tsx";
-import { PolicyBadge } from "./policies.tsx";
+import { useSeen } from "../ui/use-seen.ts";
 import { type PriceOf, STOREFRONT } from "./slots.ts";
 import "./designs.css";
 
 /** It fills whole rows of two, three or four cards. */
 export const DESIGNS_PER_PAGE = 12;
+const UNTITLED = "Untitled design";
 
 interface DesignCardProps {
   readonly design: FoundDesign;
   readonly price: ComponentChildren;
 }
 
+/** The index's title is shown until the verified one arrives with the image. */
+function VerifiedTitle({ design: { version, title } }: Pick<DesignCardProps, "design">) {
+  const key = `card ${idToText("vers", version)}`;
+  const entry = valueOfLoad(useCached(key, (client) => catalogueEntry(client, version)));
+  return <>{(entry === undefined ? title : entry.metadata?.title) ?? UNTITLED}</>;
+}
+
+/** A card needs an image and several proofs, so it loads them only once it has been in the window. */
 function DesignCard({ design, price }: DesignCardProps) {
   const { version, designer } = design;
   const id = idToText("vers", version);
-  // The index's title is shown until the verified one arrives with the image.
-  const entry = valueOfLoad(useCached(`card ${id}`, (client) => catalogueEntry(client, version)));
-  const title = (entry === undefined ? design.title : entry.metadata?.title) ?? "Untitled design";
+  const card = useRef<HTMLLIElement>(null);
+  const isSeen = useSeen(card);
+
   return (
-    <li class="design-card">
-      <DesignImage version={version} />
+    <li ref={card} class="design-card">
+      {isSeen ? (
+        <DesignImage version={version} />
+      ) : (
+        <BlobImage blob={undefined} isLoading={isSeen === undefined} />
+      )}
       <div>
         <a class="design-card-title" href={`/designs/${id}`}>
-          <bdi>{title}</bdi>
+          <bdi>{isSeen ? <VerifiedTitle design={design} /> : (design.title ?? UNTITLED)}</bdi>
         </a>
         <p class="design-card-designer muted small">
           by <ParticipantLink id={designer} />
         </p>
         <p class="small">
-          {price}
+          {isSeen && price}
           <WarningBadges of={id} />
         </p>
       </div>
@@ -49,32 +59,14 @@ function DesignCard({ design, price }: DesignCardProps) {
   );
 }
 
-const CSV_COLUMNS: readonly Column<FoundDesign>[] = [
-  { header: "Title", cell: (it) => it.title },
-  { header: "Designer", cell: (it) => <ParticipantLink id={it.designer} /> },
-  { header: "Royalty", cell: (it) => <Money amount={it.price} currency={it.currency} /> },
-  { header: "Access", cell: (it) => <PolicyBadge policy={it.policy} /> },
-  { header: "Licence", cell: (it) => it.licence },
-  { header: "Tags", cell: (it) => it.tags.join(", ") },
-];
-
-interface DesignGridProps {
-  readonly designs: readonly FoundDesign[];
-  readonly allDesigns: PageReader<FoundDesign>;
-}
-
-export function DesignGrid({ designs, allDesigns }: DesignGridProps) {
+export function DesignGrid({ designs }: { readonly designs: readonly FoundDesign[] }) {
   const storefronts = useSlot(STOREFRONT);
-  const keyOf = (it: FoundDesign) => idToText("vers", it.version);
   const grid = (priceOf?: PriceOf) => (
-    <div>
-      <ul class="tiles design-grid" aria-label="Designs">
-        {designs.map((it) => (
-          <DesignCard key={keyOf(it)} design={it} price={priceOf?.(it.version)} />
-        ))}
-      </ul>
-      <DownloadCsv label="Designs" columns={CSV_COLUMNS} rows={allDesigns} keyOf={keyOf} />
-    </div>
+    <ul class="tiles design-grid" aria-label="Designs">
+      {designs.map((it) => (
+        <DesignCard key={idToText("vers", it.version)} design={it} price={priceOf?.(it.version)} />
+      ))}
+    </ul>
   );
   return (
     <Loaded load={storefronts} loading={<LoadingGrid />}>

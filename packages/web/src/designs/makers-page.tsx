@@ -102,7 +102,12 @@ export function MakersPage() {
                   ))}
                 </ul>
               )}
-              {page.items.length > 0 && <DownloadCsv label="Makers" columns={CSV_COLUMNS} rows={search} />}
+              <DownloadCsv
+                label="Makers"
+                columns={CSV_COLUMNS}
+                rows={search}
+                shownCount={page.items.length}
+              />
               <Pager next={page.next} />
               {page.items.length > 0 && <ListingNote isComplete />}
             </>
@@ -141,7 +146,7 @@ function MakerNames() {
                 <MakerTile key={idToText("acct", id)} id={id} name={record.name} places={[record.country]} />
               ))}
             </ul>
-            <DownloadCsv label="Makers" columns={NAME_COLUMNS} rows={read} />
+            <DownloadCsv label="Makers" columns={NAME_COLUMNS} rows={read} shownCount={makers.length} />
             <Pager next={next} />
           </>
         )}

@@ -1,4 +1,4 @@
-import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { searchDesigns } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import { Box } from "lucide-preact";
 import { useClient } from "../account/account.ts";
@@ -10,16 +10,15 @@ import { DESIGNS_PER_PAGE, DesignGrid } from "./design-grid.tsx";
 export function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesigner: boolean }) {
   const client = useClient();
   const { after } = useSearchQuery().query;
-  const search = (cursor: string | undefined, limit: number) =>
-    client.api.call(searchDesigns, { designer: id, after: cursor, limit });
+  const search = () => client.api.call(searchDesigns, { designer: id, after, limit: DESIGNS_PER_PAGE });
   return (
-    <Read read={() => search(after, DESIGNS_PER_PAGE)} inputs={[after]}>
+    <Read read={search} inputs={[after]}>
       {({ items, next }) =>
         (isDesigner || items.length > 0) && (
           <section class="stack">
             <h2>Designs</h2>
             {items.length > 0 ? (
-              <DesignGrid designs={items} allDesigns={(cursor) => search(cursor, SEARCH_PAGE_MAX)} />
+              <DesignGrid designs={items} />
             ) : (
               <EmptyCard icon={Box} title="No designs yet" />
             )}

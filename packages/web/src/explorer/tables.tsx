@@ -12,12 +12,14 @@ import { bytesToHex, Height, idToText } from "@touchmark/core";
 import { ArrowLeftRight, Blocks } from "lucide-preact";
 import { kindTitle } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { BlockLink, transactionPath } from "./chain-links.tsx";
+import { collapsePrivateRuns, type TransactionRow } from "./private-runs.ts";
 import { StatusBadge } from "./status-badge.tsx";
 
 export const PAGE_ROWS = 25;
@@ -52,8 +54,28 @@ function TransactionCell({ txid, operations: [first, ...others], participant }: 
   );
 }
 
-const TRANSACTION_COLUMNS: readonly Column<TransactionSummary>[] = [
-  { header: "Transaction", cell: (it) => <TransactionCell {...it} /> },
+function PrivateRun({ run }: { readonly run: readonly TransactionSummary[] }) {
+  return (
+    <Disclosure summary={`${run.length} private transactions`}>
+      <ul class="private-run small">
+        {run.map(({ txid, height }) => (
+          <li key={bytesToHex(txid)}>
+            <a href={transactionPath(txid)}>
+              <code>{shortHex(bytesToHex(txid))}</code>
+            </a>{" "}
+            <span class="muted">in block {formatCount(height)}</span>
+          </li>
+        ))}
+      </ul>
+    </Disclosure>
+  );
+}
+
+const TRANSACTION_COLUMNS: readonly Column<TransactionRow>[] = [
+  {
+    header: "Transaction",
+    cell: (it) => (it.run ? <PrivateRun run={it.run} /> : <TransactionCell {...it} />),
+  },
   { header: "Block", wideOnly: true, cell: (it) => <BlockLink height={it.height} /> },
   { header: "Age", csvHeader: "Time", wideOnly: true, cell: (it) => <Time relative value={it.time} /> },
   { header: "Status", number: true, cell: (it) => <StatusBadge status={it.status} /> },
@@ -115,8 +137,8 @@ export function TransactionTable({
     <Table
       label="Transactions"
       columns={TRANSACTION_COLUMNS}
-      rows={rows}
-      allRows={allRows}
+      rows={collapsePrivateRuns(rows)}
+      allRows={allRows ?? rows}
       keyOf={(it) => bytesToHex(it.txid)}
       empty={
         <Empty icon={ArrowLeftRight} title="No transactions">

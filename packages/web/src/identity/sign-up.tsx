@@ -82,13 +82,22 @@ async function createKey({ server, profile, sent }: Started, passphrase: string 
   return { secret, stored, passkey };
 }
 
-function TestMailboxLink() {
-  const viewer = valueOfLoad(useLoad(() => callDevnet<{ url: string }>("GET", "/mail-viewer"), []));
-  if (viewer === undefined) return null;
+interface TestCodeProps {
+  readonly email: string;
+  readonly onCode: (code: string) => void;
+}
+
+/** A devnet sends no real email, so the form fetches the code from the test mailbox. */
+function TestCode({ email, onCode }: TestCodeProps) {
+  const read = () => callDevnet<{ code: string; mailbox: string }>("GET", "/emailed-code", { email });
+  const mail = valueOfLoad(useLoad(read, [email]));
+  useEffect(() => mail && onCode(mail.code), [mail]);
+  if (mail === undefined) return null;
+
   return (
     <Notice>
-      This test network sends no real email. Your code is in the{" "}
-      <a href={viewer.url} target="_blank" rel="noreferrer">
+      This test network sends no real email. Your code was copied from the{" "}
+      <a href={mail.mailbox} target="_blank" rel="noreferrer">
         test mailbox
       </a>
       .
@@ -150,7 +159,7 @@ function CodeStep(props: CodeStepProps) {
         busyLabel="Creating your account…"
         onSubmit={submit}
       >
-        {isDevnet() && <TestMailboxLink />}
+        {isDevnet() && <TestCode email={sent.email} onCode={bind("code").onChange} />}
         <TextField
           label="Code from the email"
           hint={codeHint(sent.email, server.name)}

@@ -1,3 +1,4 @@
+import { designVersions } from "@touchmark/state";
 import { FileUp } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { KINDS } from "./kinds.ts";
@@ -13,6 +14,7 @@ export const importsDomain: Domain = {
       menu: ["Work", 95],
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "warehouse"],
+      usedWith: [designVersions],
     },
   ],
   taskPages: Object.fromEntries(Object.keys(KINDS).map((it) => [`import.${it}`, `/import?kind=${it}`])),

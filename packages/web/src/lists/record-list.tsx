@@ -104,7 +104,13 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
             <Fragment key={keyOf(it)}>{list.card?.(it, me)}</Fragment>
           ))}
         </ul>
-        <DownloadCsv label={list.title} columns={list.columns} rows={reader.csvPage} keyOf={keyOf} />
+        <DownloadCsv
+          label={list.title}
+          columns={list.columns}
+          rows={reader.csvPage}
+          shownCount={rows.length}
+          keyOf={keyOf}
+        />
       </>
     ) : (
       <Card>

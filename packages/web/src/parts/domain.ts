@@ -1,3 +1,4 @@
+import { designVersions } from "@touchmark/state";
 import { Cog } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
@@ -13,6 +14,7 @@ export const partsDomain: Domain = {
       menu: ["Work", 20],
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "quality"],
+      usedWith: [designVersions],
     },
   ],
   kinds: [

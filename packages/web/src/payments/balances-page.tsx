@@ -94,7 +94,7 @@ function BalanceCards({ balances }: { readonly balances: readonly BankBalance[] 
       {owned.map((it) => (
         <BalanceCard key={it.currency} balance={it} />
       ))}
-      {owned.length > 1 && <DownloadCsv label="Balances" columns={CSV_COLUMNS} rows={owned} />}
+      <DownloadCsv label="Balances" columns={CSV_COLUMNS} rows={owned} />
       {owned.some((it) => it.held > 0) && <Holds balances={owned} />}
     </>
   );

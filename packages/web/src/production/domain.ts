@@ -30,6 +30,7 @@ export const productionDomain: Domain = {
       menu: ["Work", 30],
       shownTo: ["maker", "supplier"],
       departments: ["production", "warehouse", "quality"],
+      usedWith: [lots],
     },
     {
       href: "/workshop",

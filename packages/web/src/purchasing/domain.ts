@@ -29,6 +29,7 @@ export const purchasingDomain: Domain = {
       menu: ["Work", 70],
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "finance", "warehouse"],
+      usedWith: [purchaseOrders],
     },
     {
       href: "/shipments",
@@ -38,6 +39,7 @@ export const purchasingDomain: Domain = {
       menu: ["Work", 80],
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "warehouse", "quality"],
+      usedWith: [shipments],
     },
   ],
   partyPages: [

@@ -1,3 +1,4 @@
+import { recalls } from "@touchmark/state";
 import { TriangleAlert } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
@@ -16,6 +17,7 @@ export const recallsDomain: Domain = {
       departments: ["quality"],
       isPublic: true,
       isProminent: true,
+      usedWith: [recalls],
     },
   ],
   kinds: [

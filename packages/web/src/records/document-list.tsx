@@ -97,7 +97,7 @@ export function DocumentList({ documents, canRead }: DocumentListProps) {
           />
         ))}
       </ul>
-      {documents.length > 0 && <DownloadCsv label="Documents" columns={CSV_COLUMNS} rows={documents} />}
+      <DownloadCsv label="Documents" columns={CSV_COLUMNS} rows={documents} />
     </>
   );
 }

@@ -66,11 +66,15 @@ export function menuPages(): readonly Destination[] {
 }
 
 export function isShownTo(traits: readonly Trait[], destination: Destination): boolean {
-  const { href, menu, shownTo, departments = [], usedWith } = destination;
-  if (usedWith !== undefined && traits.includes("factory") && !traits.includes(`uses ${href}`)) return false;
+  const { href, menu, shownTo, departments = [] } = destination;
   if (traits.includes("department") && menu[0] !== "Account")
     return departments === "all" || departments.some((it) => traits.includes(`department ${it}`));
   return traits.includes(`party ${href}`) || shownTo.some((it) => traits.includes(it));
+}
+
+/** Whether the viewer is a factory that has no record for this page yet. */
+export function isUnusedBy(traits: readonly Trait[], { href, usedWith }: Destination): boolean {
+  return usedWith !== undefined && traits.includes("factory") && !traits.includes(`uses ${href}`);
 }
 
 /** The destination with the longest path that contains `path`. */
@@ -101,7 +105,7 @@ export function traitsOf(
   return traits;
 }
 
-/** The lists have no proofs. A node that omits a record only moves a link to the footer. */
+/** The lists have no proofs. A node that omits a record only moves a link. */
 export async function readTraits(client: TaskClient, me: Me | undefined): Promise<readonly Trait[]> {
   if (me === undefined) return [];
   const answers = new Map<string, Promise<boolean>>();

@@ -9,7 +9,15 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { menuPath } from "../ui/menu-item.ts";
 import { Tabs } from "../ui/tabs.tsx";
-import { accountPages, currentOf, isShownTo, menuPages, readTraits, traitsOf } from "./destinations.ts";
+import {
+  accountPages,
+  currentOf,
+  isShownTo,
+  isUnusedBy,
+  menuPages,
+  readTraits,
+  traitsOf,
+} from "./destinations.ts";
 
 interface TraitProps {
   readonly traits: readonly Trait[];
@@ -28,29 +36,51 @@ export function useTraits(): readonly Trait[] {
   return [...traitsOf(me, useWorkplace()?.roles), ...(valueOfLoad(load) ?? [])];
 }
 
+interface MenuLinksProps {
+  readonly label?: string | undefined;
+  readonly items: readonly Destination[];
+  readonly current: Destination | undefined;
+}
+
+function MenuLinks({ label, items, current }: MenuLinksProps) {
+  return (
+    <ul aria-label={label}>
+      {items.map((it) => (
+        <li key={it.href}>
+          <a href={it.href} aria-current={it === current ? "page" : undefined}>
+            <it.icon size={17} />
+            {it.label}
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {
   const { path } = useLocation();
   const pages = menuPages();
   const current = currentOf(pages, menuPath.value ?? path);
+
   const shown = pages.filter((it) => isShownTo(traits, it));
-  const groups = Map.groupBy(shown, ({ menu: [group] }) => (group === "Main" ? "" : group));
+  const unused = shown.filter((it) => isUnusedBy(traits, it));
+  const used = shown.filter((it) => !unused.includes(it));
+  const groups = Map.groupBy(used, ({ menu: [group] }) => (group === "Main" ? "" : group));
+  const isOnUnusedPage = unused.some((it) => it === current);
+
   return (
     <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
       {[...groups].map(([title, items]) => (
         <div key={title}>
           {title !== "" && <p>{title}</p>}
-          <ul aria-label={title || undefined}>
-            {items.map((it) => (
-              <li key={it.href}>
-                <a href={it.href} aria-current={it === current ? "page" : undefined}>
-                  <it.icon size={17} />
-                  {it.label}
-                </a>
-              </li>
-            ))}
-          </ul>
+          <MenuLinks label={title || undefined} items={items} current={current} />
         </div>
       ))}
+      {unused.length > 0 && (
+        <Disclosure key={isOnUnusedPage} summary="More pages" startsOpen={isOnUnusedPage}>
+          <MenuLinks label="More pages" items={unused} current={current} />
+        </Disclosure>
+      )}
     </nav>
   );
 }

@@ -187,6 +187,15 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
   // A company's mailbox holds no secrets for its staff. A failure to save must not prevent paying.
   const mustSave = ticket === undefined && !isStaff && !hasSaveFailed && (valueOfLoad(missing) ?? 0) > 0;
   useEffect(() => void (mustSave && hasJustSignedUp.peek() && save()), [mustSave]);
+  // The buyer of a saved order has transferred the money for it, at the price that this page still shows.
+  const wasAwaitingTransfer = useRef(false);
+  const missingAmount = valueOfLoad(missing);
+  useEffect(() => {
+    if (missingAmount === undefined) return;
+    if (wasAwaitingTransfer.current && ticket !== undefined && missingAmount === 0) void submit();
+    wasAwaitingTransfer.current = missingAmount > 0;
+  }, [missingAmount]);
+  useEffect(() => addressForm.current?.querySelector<HTMLElement>("input:invalid")?.focus(), []);
   const discard = () =>
     ticket
       ? act({ ...ticketCancellation(checkout, "Discard your saved order"), onDone: deleteCheckout })
@@ -322,7 +331,7 @@ function Payment({ price, missing, isSaved }: PaymentProps) {
             <PayIn currency={currency} amount={amount} onFunded={missing.reload} />
             <p class="muted small">
               {isSaved
-                ? "When the money arrives, you get a link to place the order on any device: in your inbox, and by email if you have emails turned on."
+                ? "If this page is open when the money arrives, it places your order. Otherwise use the link that you then get in your inbox, and by email if you have emails turned on."
                 : "This browser keeps your checkout. Come back and place the order once the money has arrived."}
             </p>
           </>

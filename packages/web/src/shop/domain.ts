@@ -1,3 +1,4 @@
+import { rateCards } from "@touchmark/state";
 import { Calculator, UploadCloud } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { DESIGN_BUYING, STOREFRONT } from "../designs/slots.ts";
@@ -29,6 +30,7 @@ export const shopDomain: Domain = {
       icon: Calculator,
       menu: ["Work", 40],
       shownTo: ["maker"],
+      usedWith: [rateCards],
     },
   ],
   inboxLinks: { "shop.checkout": () => "/checkout/saved" },

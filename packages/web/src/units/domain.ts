@@ -36,6 +36,7 @@ export const unitsDomain: Domain = {
       menu: ["Main", 60],
       shownTo: ["participant"],
       departments: ["buyer", "quality"],
+      usedWith: [units],
     },
     { href: "/labels", label: "Codes and markets", icon: Tag, menu: ["Work", 100], shownTo: [] },
   ],

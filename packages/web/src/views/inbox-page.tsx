@@ -159,7 +159,7 @@ function InboxList() {
                 onPage={setPage}
               />
             ))}
-            {items.length > 0 && <DownloadCsv label="Inbox" columns={CSV_COLUMNS} rows={items} />}
+            <DownloadCsv label="Inbox" columns={CSV_COLUMNS} rows={items} />
             {items.length === 0 && isComplete && page === undefined && (
               <Card>
                 <Empty icon={CircleCheck} title="Nothing waits for you">

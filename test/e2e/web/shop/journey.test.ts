@@ -26,8 +26,9 @@ const [EMAIL, IBAN] = ["w.quillfeather@example.org", "DE89370400440532013000"];
 const MAKER_IBAN = "DE02120300000000202051";
 const [QUESTION, TRACKING_NUMBER] = ["Please ring the bell twice", "00340434161094042557"];
 const PERSONAL_DATA = ["Quillfeather", STREET, TOWN, EMAIL, IBAN, MAKER_IBAN, QUESTION, TRACKING_NUMBER];
+const ADDRESS = { "Full name": NAME, "Street address": STREET, Postcode: "14467", Town: TOWN };
 const MAIL_WAIT_MS = 120_000;
-const CLICKS_MAX = 8;
+const CLICKS_MAX = 7;
 const COUNT_CLICKS = `globalThis.clicks = 0; addEventListener("click", () => clicks++, true)`;
 
 let screenshots = 0;
@@ -59,11 +60,13 @@ function contentOf(directory: string): string {
     .join("\n");
 }
 
-async function payAtTestBank(page: Page): Promise<void> {
+/** `meanwhile` runs while the bank's page is open, before the transfer. */
+async function payAtTestBank(page: Page, meanwhile?: () => Promise<void>): Promise<void> {
   const [bank] = await Promise.all([
     page.context().waitForEvent("page"),
     page.getByRole("link", { name: "Pay at the test bank" }).click(),
   ]);
+  await meanwhile?.();
   await fill(bank, { "Your name": NAME, "Your IBAN": IBAN });
   await screenshot(bank, "test-bank");
   await button(bank, "Send transfer").click();
@@ -84,18 +87,28 @@ async function buy(page: Page, { actors }: TestDevnet): Promise<void> {
   await button(page, "Choose mia").waitFor();
   await screenshot(page, "design");
   await button(page, "Choose mia").click();
-  await fill(page, { "Full name": NAME, "Street address": STREET, Postcode: "14467", Town: TOWN });
+  await page.getByLabel("Full name").and(page.locator(":focus")).waitFor();
+  await fill(page, ADDRESS);
   await screenshot(page, "checkout");
   await confirmEmailAddress(page, actors, EMAIL);
   await screenshot(page, "checkout-code");
   await button(page, "Create account with a passkey").click();
   await page.getByText("Waiting for your transfer").waitFor();
   await screenshot(page, "checkout-transfer");
+  // The buyer leaves the checkout, which would otherwise place the order when the money arrives.
+  await payAtTestBank(page, () => goTo(page, "/"));
+  // Choosing the country takes two clicks, which `selectOption` does not make. The bank's page takes one more.
+  expect(3 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
+}
+
+/** Starts on a design's page. The checkout stays open, so it places the order without another click. */
+async function buyAgain(page: Page): Promise<void> {
+  await page.getByLabel("Deliver to").selectOption("DE");
+  await button(page, "Choose mia").click();
+  await fill(page, ADDRESS);
+  await button(page, "Pay by bank transfer").click();
   await payAtTestBank(page);
-  await page.getByText("from your balance").waitFor();
-  await screenshot(page, "checkout-paid");
-  // Choosing the country takes two clicks, which `selectOption` does not make. Placing and signing take two more.
-  expect(4 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
+  await page.getByText("to accept your order").waitFor();
 }
 
 async function orderFromEmail(page: Page, { actors }: TestDevnet): Promise<void> {
@@ -199,6 +212,7 @@ test("a visitor signs up, pays by bank transfer, orders, receives, reviews and c
   await buyer.getByRole("link", { name: "Faceted planter" }).first().click();
   await card(buyer, "Reviews").getByText("A sturdy planter.").waitFor();
   await screenshot(buyer, "product-reviews");
+  await buyAgain(buyer);
   await goTo(buyer, "/publish");
   await card(buyer, "Ask your registrar for the designer role")
     .getByLabel("Your message")

@@ -2,6 +2,7 @@
 import type { Actors } from "@touchmark/devnet";
 import { emailedCode } from "@touchmark/devnet";
 import type { Page } from "playwright-core";
+import { PAGE_POLLING } from "./browser.ts";
 import { button, fill } from "./controls.ts";
 
 /** Gives the tab an authenticator that verifies the user without a prompt. Returns the function that removes it. */
@@ -36,11 +37,16 @@ export async function becomeNewDevice(page: Page, path = "/sign-in"): Promise<vo
   await page.goto(origin + path);
 }
 
-/** Fills in the email address of a sign-up form, and then the code from the test mailbox. It takes one click. */
+/** Fills in the email address of a sign-up form, which then copies the code from the test mailbox. It takes one click. */
 export async function confirmEmailAddress(page: Page, actors: Actors, email: string): Promise<void> {
   await fill(page, { "Email address": email });
   await button(page, "Email me a code").click();
-  const field = page.getByLabel("Code from the email");
-  await field.waitFor();
-  await field.fill(await emailedCode(actors, email));
+  await page.getByRole("link", { name: "test mailbox" }).waitFor();
+  const code = await emailedCode(actors, email);
+  await page.waitForFunction(
+    (expected) =>
+      Object(globalThis).document.querySelector("[autocomplete=one-time-code]").value === expected,
+    code,
+    PAGE_POLLING,
+  );
 }

@@ -1,4 +1,4 @@
-/** The "Download CSV" action of every table and list. */
+/** The "Download CSV" action of tables and lists. */
 import { eachPage, type PageReader } from "@touchmark/client";
 import { csvLines } from "@touchmark/client/text";
 import { Download } from "lucide-preact";
@@ -10,6 +10,8 @@ import { showToast } from "../toasts.tsx";
 import type { Column } from "./column.ts";
 import { type CsvCell, fullIdsIn, readCsvCells } from "./csv-cells.tsx";
 
+/** A shorter list is quicker to read than to download. */
+const CSV_ROWS_MIN = 5;
 /** Bounds the memory and the requests of one download. The CLI has no such limit. */
 const ROWS_MAX = 10_000;
 /** Each row may read proofs, so only this many are rendered at once. */
@@ -25,6 +27,8 @@ interface DownloadCsvProps<Row> {
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: AllRows<Row>;
+  /** How many rows the page shows. It is needed only if `rows` is a function. */
+  readonly shownCount?: number;
   /** A key that is a full id becomes the column "Id". */
   readonly keyOf?: ((row: Row) => string | number) | undefined;
 }
@@ -70,6 +74,10 @@ async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsv
 
 export function DownloadCsv<Row>(props: DownloadCsvProps<Row>) {
   const { submit, isBusy, error } = useSubmit(() => saveCsv(props));
+  const { rows, shownCount = CSV_ROWS_MIN } = props;
+  const knownCount = typeof rows === "function" ? shownCount : rows.length;
+  if (knownCount < CSV_ROWS_MIN) return null;
+
   return (
     <>
       <div class="download-csv">

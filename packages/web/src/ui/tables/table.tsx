@@ -58,7 +58,7 @@ export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty 
           </tbody>
         </table>
       </section>
-      <DownloadCsv label={label} columns={columns} rows={allRows} keyOf={keyOf} />
+      <DownloadCsv label={label} columns={columns} rows={allRows} shownCount={rows.length} keyOf={keyOf} />
     </div>
   );
 }
