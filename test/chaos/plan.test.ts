@@ -23,6 +23,7 @@ test("seeds 1 to 30 have each fault at least six times, every network size, and 
     ...faults.map((it) => it.kind),
     ...down.slice(0, 1).map(() => "outage"),
   ]);
+  kinds.push(...plans.filter((it) => it.splitting.length > 0).map(() => "split"));
   expect(FAULT_KINDS.filter((kind) => kinds.filter((it) => it === kind).length < 6)).toEqual([]);
   expect(new Set(plans.map((it) => it.validators.length))).toEqual(new Set([4, 5, 6, 7]));
   expect(rounds.filter((it) => !mustMakeProgress(it, "main")).length).toBeGreaterThan(20);
@@ -35,6 +36,12 @@ test("seeds 1 to 30 have partitions and pauses that outlast the ping timeout whi
     .flatMap((it) => it.faults);
   const long = faults.filter((it) => "durationMs" in it && it.durationMs > 20_000);
   expect(new Set(long.map((it) => it.kind))).toEqual(new Set(["partition", "pause"]));
+});
+
+test("in seeds 1 to 30, one lost disk is restored from a backup, and another is not", () => {
+  const faults = seedsUpTo(30).flatMap((seed) => planOf(seed).rounds.flatMap((it) => it.faults));
+  const backups = faults.flatMap((it) => (it.kind === "lost-disk" ? it.hasBackup : []));
+  expect(new Set(backups)).toEqual(new Set([true, false]));
 });
 
 /** Whether the chain needs a returning validator, while the set that it last knew has no quorum. */
@@ -82,7 +89,7 @@ test.each<readonly [string, boolean, number, string[], Fault[]]>([
     false,
     4,
     ["v1"],
-    [{ ...MAIN, kind: "lost-disk", node: "v2", newKey: "new" }],
+    [{ ...MAIN, kind: "lost-disk", node: "v2", newKey: "new", hasBackup: false }],
   ],
 ])("with %s, progress is required: %s", (_, isRequired, size, down, faults) => {
   const round = {

@@ -335,6 +335,10 @@ export class TouchmarkNode {
       signer,
       hasher,
       transport,
+      certificates: {
+        contradictingFinality: () => loop.contradictingFinality,
+        isValid: (finality) => loop.isValidFinality(finality),
+      },
       admit: (peers) => this.peerManager.admit(peers),
       isBanned: (peer) => this.peerManager.isBanned(peer),
       fault: (from, fault) => this.peerManager.fault(from, fault),
@@ -598,7 +602,7 @@ export class TouchmarkNode {
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, it) === undefined;
+    const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, executor.reader.view, it) === undefined;
     metrics.updateVersions(executor.reader.view, canRun, labelsOf);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
