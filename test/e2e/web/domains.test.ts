@@ -89,6 +89,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await page.keyboard.press("Escape");
 
   await goTo(page, "/");
+  await menu.getByRole("link", { name: "Parts" }).waitFor();
   await page.getByRole("link", { name: "Spacer" }).waitFor();
   expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);
   await page.getByRole("link", { name: "Spacer" }).click();

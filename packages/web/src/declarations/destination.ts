@@ -45,6 +45,8 @@ export interface Destination {
   readonly departments?: "all" | readonly (typeof DEPARTMENTS)[number][];
   /** A factory's navigation has it under "More pages" until a record of one of these entities mentions the factory. */
   readonly usedWith?: readonly ListedEntity<unknown, unknown>[];
+  /** Only the records of `usedWith` count in which the factory has this role of the search index. */
+  readonly usedAs?: string;
   /** A visitor can open it. */
   readonly isPublic?: boolean;
   /** The footer shows it directly, instead of under "More". */

@@ -15,6 +15,7 @@ export const importsDomain: Domain = {
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "warehouse"],
       usedWith: [designVersions],
+      usedAs: "partOwner",
     },
   ],
   taskPages: Object.fromEntries(Object.keys(KINDS).map((it) => [`import.${it}`, `/import?kind=${it}`])),

@@ -15,6 +15,7 @@ export const partsDomain: Domain = {
       shownTo: ["maker", "supplier"],
       departments: ["buyer", "production", "quality"],
       usedWith: [designVersions],
+      usedAs: "partOwner",
     },
   ],
   kinds: [

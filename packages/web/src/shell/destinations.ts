@@ -109,11 +109,14 @@ export function traitsOf(
 export async function readTraits(client: TaskClient, me: Me | undefined): Promise<readonly Trait[]> {
   if (me === undefined) return [];
   const answers = new Map<string, Promise<boolean>>();
-  const holds = (entity: ListedEntity<unknown, unknown>) => {
-    const answer =
-      answers.get(entity.name) ??
-      client.api.list(entity, { of: me.idText, limit: 1 }).then((it) => it.items.length > 0);
-    answers.set(entity.name, answer);
+  const findOne = (entity: ListedEntity<unknown, unknown>, role: string | undefined) =>
+    role === undefined
+      ? client.api.list(entity, { of: me.idText, limit: 1 })
+      : client.api.search(entity, { party: me.id, roles: [role], limit: 1 });
+  const holds = (entity: ListedEntity<unknown, unknown>, role?: string) => {
+    const key = `${entity.name} ${role}`;
+    const answer = answers.get(key) ?? findOne(entity, role).then((it) => it.items.length > 0);
+    answers.set(key, answer);
     return answer;
   };
   const isOperator = async () => (await import("@touchmark/tasks/internal/overview")).isVoter(client);
@@ -121,8 +124,8 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
     ...allDeclared((it) => it.partyPages).map(
       ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
     ),
-    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [] }) =>
-      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity)] as const),
+    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [], usedAs }) =>
+      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity, usedAs)] as const),
     ),
     [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     [["operator"], me.isVerified && cached(client, "is operator", isOperator)],

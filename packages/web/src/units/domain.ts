@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { units } from "@touchmark/state";
+import { lots, orders, units } from "@touchmark/state";
 import { Package, ScanLine, Tag } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { parentPage } from "../records/parent-page.ts";
@@ -36,7 +36,7 @@ export const unitsDomain: Domain = {
       menu: ["Main", 60],
       shownTo: ["participant"],
       departments: ["buyer", "quality"],
-      usedWith: [units],
+      usedWith: [lots, orders],
     },
     { href: "/labels", label: "Codes and markets", icon: Tag, menu: ["Work", 100], shownTo: [] },
   ],
