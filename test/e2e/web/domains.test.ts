@@ -96,7 +96,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await page.getByRole("link", { name: "Custom order" }).waitFor();
 
   await devnet.run("governance proposal create enable-domain shop --as operator-0");
-  await menu.getByText("More pages").click();
+  // "More pages" is open, because it has the current page.
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
   await devnet.run("order create Spacer --maker mia --price 5 --as cy");
   await menu.getByRole("link", { name: "Rate card" }).click();

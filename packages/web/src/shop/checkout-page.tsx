@@ -331,7 +331,7 @@ function Payment({ price, missing, isSaved }: PaymentProps) {
             <PayIn currency={currency} amount={amount} onFunded={missing.reload} />
             <p class="muted small">
               {isSaved
-                ? "If this page is open when the money arrives, it places your order. Otherwise use the link that you then get in your inbox, and by email if you have emails turned on."
+                ? "When the money arrives, this page continues with your order. You also get a link to place it on any device: in your inbox, and by email if you have emails turned on."
                 : "This browser keeps your checkout. Come back and place the order once the money has arrived."}
             </p>
           </>

@@ -28,7 +28,7 @@ const [QUESTION, TRACKING_NUMBER] = ["Please ring the bell twice", "003404341610
 const PERSONAL_DATA = ["Quillfeather", STREET, TOWN, EMAIL, IBAN, MAKER_IBAN, QUESTION, TRACKING_NUMBER];
 const ADDRESS = { "Full name": NAME, "Street address": STREET, Postcode: "14467", Town: TOWN };
 const MAIL_WAIT_MS = 120_000;
-const CLICKS_MAX = 7;
+const CLICKS_MAX = 8;
 const COUNT_CLICKS = `globalThis.clicks = 0; addEventListener("click", () => clicks++, true)`;
 
 let screenshots = 0;
@@ -95,19 +95,20 @@ async function buy(page: Page, { actors }: TestDevnet): Promise<void> {
   await button(page, "Create account with a passkey").click();
   await page.getByText("Waiting for your transfer").waitFor();
   await screenshot(page, "checkout-transfer");
-  // The buyer leaves the checkout, which would otherwise place the order when the money arrives.
+  // The buyer leaves the checkout, which would otherwise continue when the money arrives.
   await payAtTestBank(page, () => goTo(page, "/"));
-  // Choosing the country takes two clicks, which `selectOption` does not make. The bank's page takes one more.
-  expect(3 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
+  // Choosing the country takes two clicks, which `selectOption` does not make. Paying and signing take two more.
+  expect(4 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
 }
 
-/** Starts on a design's page. The checkout stays open, so it places the order without another click. */
+/** Starts on a design's page. The checkout stays open, so it asks for the signature without another click. */
 async function buyAgain(page: Page): Promise<void> {
   await page.getByLabel("Deliver to").selectOption("DE");
   await button(page, "Choose mia").click();
   await fill(page, ADDRESS);
   await button(page, "Pay by bank transfer").click();
   await payAtTestBank(page);
+  await button(page.locator(".action-dialog"), "Sign").click();
   await page.getByText("to accept your order").waitFor();
 }
 
