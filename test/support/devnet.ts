@@ -40,9 +40,10 @@ import { wordsOf } from "./words.ts";
 
 /**
  * The chain that a devnet starts from. `setup` has the participants with their money, machines and material.
- * `manufacturing` adds the default demo. Any other name adds the demo of that name.
+ * `companies` is the same, with the companies' names on the ledger, as after `pnpm start`.
+ * `manufacturing` adds the default demo to `setup`. Any other name adds the demo of that name.
  */
-type ChainName = "setup" | "manufacturing" | (string & {});
+type ChainName = "setup" | "companies" | "manufacturing" | (string & {});
 type Access = "public" | "members";
 
 const POLL_INTERVAL_MS = 100;
@@ -203,12 +204,23 @@ async function copyDevnet(source: string, home: string): Promise<void> {
   }
 }
 
+/** Fills the home with what the chain starts from, and returns the flags of the command that completes it. */
+async function beginChain(name: ChainName, access: Access, home: string): Promise<readonly string[]> {
+  if (name === "setup")
+    return ["--validators", "1", "--access", access, "--port-base", `${await claimPorts()}`];
+
+  if (name === "companies") {
+    const plan = { directory: home, validators: 1, access, portBase: await claimPorts() };
+    await createDevnet({ ...plan, hasCompanyNames: true }, nodeInitialiser(realNodeHost()));
+    return [];
+  }
+
+  await copyDevnet(await preparedChain("setup", access), home);
+  return name === "manufacturing" ? ["--demo"] : ["--demo", name];
+}
+
 async function buildChain(name: ChainName, access: Access, home: string): Promise<void> {
-  if (name !== "setup") await copyDevnet(await preparedChain("setup", access), home);
-  const flags =
-    name === "setup"
-      ? ["--validators", "1", "--access", access, "--port-base", `${await claimPorts()}`]
-      : ["--demo", ...(name === "manufacturing" ? [] : [name])];
+  const flags = await beginChain(name, access, home);
   const user = new TestUser(inject("runDirectory"));
   const { code, out, err } = await runDevnetCommand(user, ["--home", home, "--exit", ...flags]);
   if (code !== 0) throw new Error(`cannot prepare the chain ${name}:\n${out}${err}`);
@@ -291,27 +303,6 @@ export async function operatorDevnet(chain?: ChainName): Promise<TestDevnet> {
   return devnet;
 }
 
-/** Like `inProcessDevnet`, but the ledger has the companies' names, as it does after `pnpm start`. */
-export async function companyDevnet(): Promise<TestDevnet> {
-  const prepared = await preparedChain("companies", "members", async (directory) => {
-    const plan = { directory, validators: 1, portBase: await claimPorts(), access: "members" } as const;
-    await createDevnet({ ...plan, hasCompanyNames: true }, nodeInitialiser(realNodeHost()));
-    await setUpInProcess(directory);
-  });
-  const home = join(scratchDirectory(), "net");
-  await copyDevnet(prepared, home);
-
-  const devnet = new TestDevnet(home);
-  await devnet.startInProcess();
-  return devnet;
-}
-
-async function setUpInProcess(directory: string): Promise<void> {
-  const devnet = new TestDevnet(directory);
-  await devnet.startInProcess();
-  await setUp(devnet.actors).finally(() => devnet.stop());
-}
-
 /** The home of a stopped devnet for a story. It is like the `setup` chain, but it runs only in the test's process. */
 export async function storyHome(validators: number, preset = "all"): Promise<string> {
   const prepared = await preparedChain(`story-${validators}-${preset}`, "members", async (directory) => {
@@ -319,7 +310,9 @@ export async function storyHome(validators: number, preset = "all"): Promise<str
     const plan = { directory, validators, domains, portBase: await claimPorts(), access: "members" } as const;
     // L-54: a story skips days with one block. With this parameter, the gap does not extend deadlines.
     await createDevnet(plan, nodeInitialiser(realNodeHost()), [genesisParameter("outageGap", "36500d")]);
-    await setUpInProcess(directory);
+    const devnet = new TestDevnet(directory);
+    await devnet.startInProcess();
+    await setUp(devnet.actors).finally(() => devnet.stop());
   });
   const home = join(scratchDirectory(), "net");
   await copyDevnet(prepared, home);

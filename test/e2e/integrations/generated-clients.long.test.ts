@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { companyDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { quickStartBlocks, startQuickStart } from "./support/quick-start.ts";
 
 /** The JVMs are short-lived, so the optimising compiler only costs time. */
@@ -12,7 +12,7 @@ test.each([
   ["Python", "PO2001"],
   ["Java", "PO3001"],
 ])("an unedited generated %s client goes from a part to a received shipment", async (language, order) => {
-  const devnet = await companyDevnet();
+  const devnet = await inProcessDevnet("companies");
   onTestFinished(() => devnet.stop());
   const { directory, shell } = await startQuickStart(devnet);
   symlinkSync(join(import.meta.dirname, "../../../examples"), join(directory, "examples"));

@@ -9,13 +9,7 @@ import { acceptOrder, createOrder } from "@touchmark/tasks/internal/trade";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { isAbsent, readData } from "../../../packages/standards/test/epcis/conformance-data.ts";
-import {
-  companyDevnet,
-  inProcessDevnet,
-  scratchDirectory,
-  scratchFile,
-  type TestDevnet,
-} from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { eventually, RunningCommand } from "./support/command.ts";
 import { Caller } from "./support/epcis.ts";
@@ -286,7 +280,7 @@ test("repeating `integrations init` renews the same account, and keeps its bound
 });
 
 test("the quick start's curl calls and typed Python client go from a part to a received shipment, and repeating them pays once", async () => {
-  const companies = await companyDevnet();
+  const companies = await inProcessDevnet("companies");
   onTestFinished(() => companies.stop());
   const { directory, shell } = await startQuickStart(companies);
   const balance = async () => (await companies.json<{ free: number }>("pay balance --as max")).free;
