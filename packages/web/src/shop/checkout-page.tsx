@@ -195,7 +195,10 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
     if (wasAwaitingTransfer.current && ticket !== undefined && missingAmount === 0) void submit();
     wasAwaitingTransfer.current = missingAmount > 0;
   }, [missingAmount]);
-  useEffect(() => addressForm.current?.querySelector<HTMLElement>("input:invalid")?.focus(), []);
+  useEffect(() => {
+    // On a phone, scrolling to the field would skip the price.
+    addressForm.current?.querySelector<HTMLElement>("input:invalid")?.focus({ preventScroll: true });
+  }, []);
   const discard = () =>
     ticket
       ? act({ ...ticketCancellation(checkout, "Discard your saved order"), onDone: deleteCheckout })
