@@ -1,4 +1,7 @@
-import { getLedgerVersions, listValidators } from "@touchmark/api";
+import { listValidators } from "@touchmark/api";
+import { LightClient, trustGenesis } from "@touchmark/client/light";
+import { must } from "@touchmark/core";
+import { SINGLETON_KEY, versions } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { CLI_SOURCE, NEXT_VERSION, type ReleaseName } from "./support/next-release.ts";
@@ -47,8 +50,11 @@ async function resumesBy(network: TestNetwork, deadline: number, height: number)
   return await hasResumed();
 }
 
+/** The read is proven, so it also shows that a client can follow the chain from its genesis through the split. */
 async function activationHeightOf(network: TestNetwork): Promise<number> {
-  return (await network.api(0).call(getLedgerVersions)).from;
+  const light = new LightClient(network.api(0), trustGenesis(network.genesis.json));
+  const { value } = await light.read(versions, SINGLETON_KEY);
+  return must(value, "the ledger's versions").from;
 }
 
 test("P-15 N-731 a split in the first block after an activation is undone without a snapshot", {
