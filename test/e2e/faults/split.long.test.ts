@@ -14,6 +14,8 @@ const TIMEOUT_MS = 1_200_000;
 const RESUME_WAIT_MS = 120_000;
 /** E-1: an activation ends its epoch this many blocks later. */
 const WINDOW = 4;
+/** One of the validators with the faulty program. */
+const LAST_READY = 3;
 
 afterEach(() => TestNetwork.stopAll());
 
@@ -38,7 +40,11 @@ async function splitAndRollBack(faultyRelease: ReleaseName) {
     return items.every((it) => it.record.recovery !== undefined);
   });
 
-  await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s --waive-delay`, chosen);
+  // The version starts only when the last validator is back, so the split cannot interrupt a vote's command.
+  await network.kill(LAST_READY, "SIGTERM");
+  await upgrade.vote(`activate-version ${NEXT_VERSION} --in 5s --waive-delay`, chosen);
+  network.startWith(LAST_READY, faulty);
+
   const finalHeight = await runbook.diagnose();
   await runbook.rollBackAndStart(finalHeight);
   return { network, runbook, finalHeight };

@@ -207,11 +207,17 @@ const SPLIT_AT_PAYMENT: Changes = {
   ],
 };
 
-/** The next version, but it executes the block this many heights after its activation with a wrong time. */
+/** The next version, but it gives the engine a wrong hash for the block this many heights after its activation. */
 function splitAfterActivation(heights: number): Changes {
   const isAffected = `${IS_ACTIVATION} - ${heights}`;
-  const input = `{ ...inputOf(block, bodies), horizon: block.horizon - (${isAffected} ? 1n : 0n) }`;
-  return { ...NEXT, split: [[EXECUTOR, APPLY_BLOCK, `const applied = this.engine.applyBlock(${input});`]] };
+  const input = `{ ...inputOf(block, bodies), blockHash: ${isAffected} ? block.parentBlockHash : block.blockHash }`;
+
+  // A correct speculation would let the validator sign the correct root early.
+  const split: readonly Edit[] = [
+    [EXECUTOR, APPLY_BLOCK, `const applied = this.engine.applyBlock(${input});`],
+    [EXECUTOR, "this.engine.speculate(inputOf(block, bodies))", `this.engine.speculate(${input})`],
+  ];
+  return { ...NEXT, split };
 }
 
 /** Stops every node in the first block that the release executes. */
