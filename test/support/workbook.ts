@@ -8,8 +8,7 @@ export const STOCK_SHEET = `<row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c
 <row><c s="2"><v>42</v></c><c><f>1+2</f><v>1.1250000000000002</v></c><c r="D3" s="1"><v>46419</v></c></row>
 <row><c t="str"><v>007</v></c><c s="3"><v>2.5E-2</v></c></row>`;
 
-/** Each argument has the rows of one sheet. */
-export function workbook(...sheets: readonly string[]): Uint8Array {
+function archiveOf(strings: string, sheets: readonly string[]): Uint8Array {
   const each = (textOf: (at: number) => string) => sheets.map((_, at) => textOf(at)).join("");
   const shared = ["styles", "sharedStrings"]
     .map((it) => `<Relationship Id="${it}" Type="t/${it}" Target="${it}.xml"/>`)
@@ -24,7 +23,21 @@ export function workbook(...sheets: readonly string[]): Uint8Array {
       content: `<Relationships>${shared}${each((at) => `<Relationship Id="r${at}" Target="/xl/${at}.xml"/>`)}</Relationships>`,
     },
     { name: "xl/styles.xml", content: STYLES },
-    { name: "xl/sharedStrings.xml", content: STRINGS },
+    { name: "xl/sharedStrings.xml", content: strings },
     ...sheets.map((rows, at) => ({ name: `xl/${at}.xml`, content: `<worksheet>${rows}</worksheet>` })),
   ]);
+}
+
+/** Each argument has the rows of one sheet. */
+export function workbook(...sheets: readonly string[]): Uint8Array {
+  return archiveOf(STRINGS, sheets);
+}
+
+/** Equal cells share one string, as in Excel, so a small file can hold much text. */
+export function sharedTextWorkbook(rows: readonly (readonly string[])[]): Uint8Array {
+  const positions = new Map([...new Set(rows.flat())].map((text, at) => [text, at]));
+  const strings = [...positions.keys()].map((it) => `<si><t>${it}</t></si>`);
+  const cellOf = (text: string) => `<c t="s"><v>${positions.get(text)}</v></c>`;
+  const sheet = rows.map((cells) => `<row>${cells.map(cellOf).join("")}</row>`);
+  return archiveOf(`<sst>${strings.join("")}</sst>`, [sheet.join("")]);
 }

@@ -15,6 +15,7 @@ import { approvalRequests } from "@touchmark/state";
 import { resolve, TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { HttpError } from "../../../packages/integrations/src/server/http-error.ts";
 import { signerOf } from "../../../packages/node/test/execution/test-chain.ts";
 import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-proxy.ts";
 import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
@@ -169,6 +170,24 @@ test("a replica uploads the encrypted file that a stopped replica has registered
   const second = await replica({ prepare: (it) => storeFile(it, file).then(() => it) });
   expect(await second.pay("k", {})).toMatchObject({ status: "succeeded", transactions: { length: 1 } });
   expect(await shared.query("SELECT name FROM run_entries")).toEqual([]);
+});
+
+test("a request whose worker dies before it reports an outcome fails, and does not run again", async () => {
+  const { replica, paid } = await setUp(100);
+  const onOutcome = () =>
+    Promise.reject(new HttpError(413, "TOO_COMPLEX", "The file needs too much memory."));
+  let attempts = 0;
+  const { pay } = await replica({
+    prepare(client) {
+      attempts++;
+      return Promise.resolve(new TaskClient({ ...client.options, onOutcome }));
+    },
+  });
+
+  const request = await pay("k", { a: 1, b: 2 });
+  expect(request).toMatchObject({ status: "failed", response: "TOO_COMPLEX", transactions: { length: 1 } });
+  expect(attempts).toBe(1);
+  expect(await paid()).toBe(1);
 });
 
 test("a node that understates or hides a cost cannot make a key exceed its limit", async () => {

@@ -5,9 +5,11 @@ import { catalog, hasColumns, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { readAddress } from "@touchmark/tasks/internal/messages";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { Row } from "../../../packages/tasks/src/imports/row.ts";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 import { stl } from "../../support/guides/sample-files.ts";
+import { sharedTextWorkbook } from "../../support/workbook.ts";
 import { eventually } from "./support/command.ts";
 import { Company } from "./support/company.ts";
 
@@ -349,6 +351,120 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
     columns: [{ field: "name", column: "Wording" }],
   });
   await expectRead("/v1/records/parts/Z1", { record: { part: { name: "Washer" } } });
+});
+
+/** The server runs in this process, so an import then fails if the server's thread checks any row. */
+function forbidRowChecks(): void {
+  const spy = vi.spyOn(Row.prototype, "raw").mockImplementation(() => {
+    throw new Error("the server's thread checked a row");
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+async function uploaded(name: string, body: Uint8Array | string) {
+  const headers = { authorization, "content-type": "application/octet-stream" };
+  const response = await fetch(`${max.server.url}/v1/uploads?name=${name}`, {
+    method: "POST",
+    headers,
+    body,
+  });
+  return { upload: JSON.parse(await response.text()).id };
+}
+
+test("a workbook of 2 kB that lists 30 million substitutes gets a reason for each row, and the server goes on", async () => {
+  forbidRowChecks();
+  const substitutes = "a|".repeat(500_000);
+  const lines = Array.from({ length: 60 }, (_, at) => ["BIKE", `C-${at}`, "1", "pcs", substitutes]);
+  const bytes = sharedTextWorkbook([["Part", "Component", "Quantity", "Unit", "Substitutes"], ...lines]);
+  const file = await uploaded("bill.xlsx", bytes);
+
+  const dryRun = await max.post("/v1/tasks/import/bills?dryRun=true", { file, skipInvalid: true });
+  const reason = "a line has at most 16 substitutes";
+  expect(dryRun.body).toMatchObject({ result: { skipped: lines.map(() => ({ reason })) } });
+
+  const journalled = await post("import/bills", { file });
+  expect(journalled.body).toMatchObject({ status: 400, detail: expect.stringContaining(reason) });
+  expect((await fetch(`${max.server.publicUrl}/health`)).status).toBe(200);
+});
+
+const TABLE_ROWS_MAX = 60_000;
+const TABLE_CELLS_MAX = 1_000_000;
+
+/** A table at both limits. Columns that the import does not use fill each row. */
+function largestTable(header: string, lineOf: (at: number) => string): string {
+  const padding = Math.floor(TABLE_CELLS_MAX / TABLE_ROWS_MAX) - header.split(",").length;
+  const names = Array.from({ length: padding }, (_, at) => `Remark ${at}`);
+  const lines = Array.from({ length: TABLE_ROWS_MAX - 1 }, (_, at) => lineOf(at) + ",-".repeat(padding));
+  return [[header, ...names].join(), ...lines].join("\n");
+}
+
+const SUBSTITUTES = Array.from({ length: 16 }, (_, at) => `S${at}`).join("|");
+
+// The rows share their parts where they can, because further lookups would only add work for the node.
+test.each<[string, string, (at: number) => string]>([
+  ["parts", "number,name,unit", (at) => `P${at % 250},Part ${at},pcs`],
+  ["supplier-parts", "part,supplier,supplierPart", (at) => `Z1,Supplier ${at % 250},N${at}`],
+  [
+    "bills",
+    "part,component,quantity,unit,substitutes",
+    (at) => `A${at % 240},C${Math.floor(at / 240)},1,pcs,${SUBSTITUTES}`,
+  ],
+  ["substitutes", "part,component,substitute", (at) => `Z1,C${at % 250},S${at % 16}`],
+  ["stock", "part,batch,reference,quantity,unit", (at) => `Z1,B${at},R${at % 250},1,pcs`],
+  ["serials", "part,serial", (at) => `Z1,N${at % 250}`],
+  [
+    "purchase-orders",
+    "reference,supplier,part,quantity,unit,price,currency",
+    (at) => `O${at % 600},Acme,Z1,1,pcs,2,EUR`,
+  ],
+])("the largest file of %s is checked to its last row outside the server", async (kind, header, lineOf) => {
+  await max.task("import/parts", { file: { name: "parts.csv", text: "number,unit\nZ1,pcs\n" } });
+  forbidRowChecks();
+  const file = await uploaded("largest.csv", largestTable(header, lineOf));
+
+  const { body } = await max.post(`/v1/tasks/import/${kind}?dryRun=true`, { file, skipInvalid: true });
+  expect(body.status, body.detail).toBe("dry_run");
+  const { imported, skipped } = body.result;
+  expect(imported + skipped.length).toBe(TABLE_ROWS_MAX - 1);
+});
+
+test("an import that exceeds a limit fails with the reason, and the journal does not repeat it", async () => {
+  forbidRowChecks();
+  const tooLong = { name: "a.csv", text: "a\n".repeat(TABLE_ROWS_MAX + 1) };
+  const tooWide = await uploaded("a.csv", `a${",".repeat(999)}\n`.repeat(1_001));
+  // The reason for each skipped row quotes the default.
+  const expanding = {
+    file: { name: "a.csv", text: `part,component\n${"Z1,Z1\n".repeat(35_000)}` },
+    mapping: { name: "a.yaml", text: `substitutes: { fields: { substitute: { default: ${"S".repeat(2_000)} } } }` },
+    skipInvalid: true,
+  };
+  const logged = max.server.output;
+
+  for (const [input, problem] of [
+    [{ file: tooLong }, "more than 60000 rows"],
+    [{ file: tooWide }, "1000000 cells"],
+    [expanding, "expands to more than"],
+  ] as const) {
+    const headers = { "idempotency-key": problem };
+    const { body } = await eventually(async () => {
+      const response = await post("import/substitutes", input, headers);
+      expect(response.body.status).not.toBe("running");
+      return response;
+    });
+    expect(body).toMatchObject({ code: "TOO_COMPLEX", detail: expect.stringContaining(problem) });
+  }
+  expect(max.server.output.slice(logged.length)).not.toContain("Retrying");
+});
+
+test("the worker of an import signs, encrypts and uploads through the journal, and a repeat changes nothing", async () => {
+  forbidRowChecks();
+  // These numbers follow no pattern, so the import stores them in a file.
+  const text = "part,serial,unit,supplier\nPUMP,P-1,pcs,Acme\nPUMP,XK9,pcs,Acme\n";
+  const input = { file: { name: "serials.csv", text } };
+  const { body } = await post("import/serials", input);
+  expect(body, JSON.stringify(body)).toMatchObject({ status: "succeeded", result: { imported: 2 } });
+  expect(body.transactions.length).toBeGreaterThan(1);
+  expect(await max.task("import/serials", input)).toMatchObject({ imported: 0, unchanged: 2 });
 });
 
 test("one API key cannot fill the server's memory with unfinished uploads", async () => {

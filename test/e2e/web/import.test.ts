@@ -34,7 +34,7 @@ test("a dropped bill is mapped, previewed and imported with its parts, and its r
     .waitFor();
 });
 
-test("the user's answers correct an unused part's unit, name the batches and record a later export as counts", async () => {
+test("the user's answers correct an unused part's unit, name the batches and record counts, and a total row is skipped", async () => {
   await devnet.json("part create LAMP-PAINT --name Paint --unit pcs --as max");
   const rows = [
     ["Parent", "Component", "Quantity", "Unit"],
@@ -81,4 +81,20 @@ test("the user's answers correct an unused part's unit, name the batches and rec
   for (const view of VIEWS) await checkLayout(page, "import counts", view);
   await press(page, "Import 1 row");
   await page.getByRole("link", { name: "See your stock" }).waitFor();
+
+  // The last row has no label, so only its sum shows that it is the total.
+  await dropStock(
+    "stock-total.csv",
+    "LAMP-PIN,N-1,40000000,pcs,,5\nLAMP-CLIP,C-1,24000000,pcs,,6\n,,64000000,pcs,,11",
+  );
+  expect(await page.getByRole("group", { name: /"Ordered" adds up/ }).innerText()).toContain("to 11 pcs");
+  await page.getByLabel("leave it out").check();
+  await press(page, "Preview");
+  await card(page, "Ready to import").waitFor();
+  await press(page, "Import 2 rows");
+  await page.getByRole("link", { name: "See your stock" }).waitFor();
+  expect(await card(page, "Skipped rows").innerText()).toMatch(/4\s+The row is a total or a summary/);
+  const leftOut = await card(page, "Left out").innerText();
+  expect(leftOut).toMatch(/Ordered\s+2\s+11 pcs/);
+  expect(leftOut).not.toContain("64,000,000");
 });

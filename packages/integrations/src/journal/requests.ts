@@ -144,22 +144,32 @@ export class Requests {
     try {
       const client = await this.clientFor(request, signal);
       // The task could fail before it reaches these steps again, which would leave their outcomes unknown.
-      for (const transaction of (await transactionsOf(shared, request.id)).pending.map(readTransaction)) {
-        assert(!isRejection(transaction), "a stored transaction must be valid");
-        await recordOutcome(shared, await client.submitter.submit(transaction, { signal }));
-      }
+      await this.finishPending(client, request);
       await requireActiveKey(shared, request.caller);
       if (request.crashes >= CRASHES_MAX) {
         const detail = `The server stopped during ${CRASHES_MAX} attempts at this request. Check its transactions and the server's log before you send a new request.`;
         throw new HttpError(409, "REQUEST_CRASHED", detail);
       }
-      return await this.handler.perform(client, request);
+      return await this.handler.perform(client, request).catch(async (error: unknown) => {
+        // A worker can die while its transaction is pending. The failure could then not be stored, and the task would run again.
+        if (error instanceof HttpError) await this.finishPending(client, request);
+        throw error;
+      });
     } catch (error) {
       if (signal.aborted) return { ...request, dueMs: Date.now() };
       const current = { ...request, transactions: (await transactionsOf(shared, request.id)).executed };
       const result = resultOfError(error, current, (it) => this.handler.describe(it, current));
       if (result.status === "running") log.warn(`${request.id}: ${reasonOf(error)}. Retrying.`);
       return result;
+    }
+  }
+
+  private async finishPending({ submitter, signal }: TaskClient, request: StoredRequest): Promise<void> {
+    const { shared } = this.server;
+    const { pending } = await transactionsOf(shared, request.id);
+    for (const transaction of pending.map(readTransaction)) {
+      assert(!isRejection(transaction), "a stored transaction must be valid");
+      await recordOutcome(shared, await submitter.submit(transaction, { signal }));
     }
   }
 

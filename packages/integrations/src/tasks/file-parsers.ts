@@ -25,7 +25,6 @@ export function workerParsers(pool: FilePool): ParsersOf {
     readModel: async (file) => pool.run(caller, "readModel", await bytesOf(file)),
     parsers: {
       readQif: async (file, units) => pool.run(caller, "readQif", await bytesOf(file), units),
-      readSheets: async (file) => pool.run(caller, "readSheets", await bytesOf(file)),
       renderThumbnail: (mesh) => pool.run(caller, "renderThumbnail", mesh),
     },
   });

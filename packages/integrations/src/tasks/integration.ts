@@ -15,10 +15,11 @@ import { readOperation } from "./declared-reads.ts";
 import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
 import { type FilePool, filePool, workerParsers } from "./file-parsers.ts";
+import { importsInWorkers, isImport } from "./imports.ts";
 import { LOCAL_REASONS } from "./local-tasks.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
-import { perform } from "./perform.ts";
+import { type PerformTask, perform } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 import { labelsOperation, readOperations } from "./reads.ts";
 import { Uploads, uploadOperations } from "./uploads.ts";
@@ -92,10 +93,13 @@ async function start(server: ServerContext): Promise<void> {
   const uploads = await Uploads.open(server.shared);
   const pool = filePool(server.client.signal);
   const files = { uploads, parsersOf: workerParsers(pool) };
+  const performImport = importsInWorkers(uploads, server.client.signal);
+  const performTask: PerformTask = (client, call) =>
+    isImport(call.task) ? performImport(client, call) : perform(client, files, call);
   const requests = await Requests.start(server, {
     async perform(client, request) {
       const task = must(await findTask(request.task), "the request's task");
-      const response = await perform(client, files, { ...request, task });
+      const response = await performTask(client, { ...request, task });
       return { status: "unsigned" in response ? "requires_signature" : "succeeded", response };
     },
     describe(error, { id, body, transactions }) {
@@ -120,7 +124,7 @@ async function start(server: ServerContext): Promise<void> {
   for (const [domain, declaration] of Object.entries(DOMAINS))
     for (const task of await loadTasks(declaration))
       if (task.localReason === undefined)
-        operations.push(taskOperation({ server, requests, files, dryRuns }, domain, task));
+        operations.push(taskOperation({ server, requests, performTask, dryRuns }, domain, task));
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
   const description = { summary: "Explains why there is no such route", responses: {} };

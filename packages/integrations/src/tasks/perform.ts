@@ -29,16 +29,18 @@ import { requireUploadSize, UPLOAD, type Uploads } from "./uploads.ts";
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
 
-export interface TaskFiles {
-  readonly uploads: Uploads;
+interface TaskFiles {
+  readonly uploads: Pick<Uploads, "get" | "add">;
   readonly parsersOf: ParsersOf;
 }
 
-interface TaskCall {
+export interface TaskCall {
   readonly task: AnyTask;
   readonly caller: string;
   readonly body: Json;
 }
+
+export type PerformTask = (client: TaskClient, call: TaskCall) => ReturnType<typeof perform>;
 
 function notServed(): HttpError {
   const detail =
@@ -99,7 +101,7 @@ function restricted(client: TaskClient): TaskClientOptions {
   };
 }
 
-async function entriesOf(uploads: Uploads, { task, caller, body }: TaskCall) {
+async function entriesOf(uploads: TaskFiles["uploads"], { task, caller, body }: TaskCall) {
   const entries: Record<string, Entry[]> = {};
   let bytes = 0;
   for (const [key, values] of Object.entries(inputOf(task).read(body, ""))) {

@@ -18,7 +18,7 @@ import {
   TEXT,
   TIME,
 } from "./operation.ts";
-import { perform, resultSchema, type TaskFiles } from "./perform.ts";
+import { type PerformTask, resultSchema } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 
 const WAIT_SECONDS_MAX = 60;
@@ -119,16 +119,28 @@ export function taskRoute(domain: string, task: AnyTask, schema = inputOf(task).
   } as const;
 }
 
+/** A worker may take longer than a connection may be idle. The caller would then get no result and no error. */
+async function withoutIdleTimeout<T>({ request }: Call, work: () => Promise<T>): Promise<T> {
+  const { socket } = request.raw;
+  const idleMs = socket.timeout ?? 0;
+  socket.setTimeout(0);
+  try {
+    return await work();
+  } finally {
+    socket.setTimeout(idleMs);
+  }
+}
+
 interface Services {
   readonly server: ServerContext;
   readonly requests: Requests;
-  readonly files: TaskFiles;
+  readonly performTask: PerformTask;
   /** The journal's limits do not apply to dry runs. */
   readonly dryRuns: ConcurrencyLimit;
 }
 
 export function taskOperation(
-  { server, requests, files, dryRuns }: Services,
+  { server, requests, performTask, dryRuns }: Services,
   domain: string,
   task: AnyTask,
 ): Operation {
@@ -148,11 +160,10 @@ export function taskOperation(
       if (dryRun) {
         const leave = dryRuns.enter(caller.name);
         // A dry run never removes its encrypted files, so they must not reach the spool on disk.
-        const result = await perform(server.clientWith({ dryRun, spool: undefined }), files, {
-          task,
-          caller: caller.name,
-          body,
-        })
+        const client = server.clientWith({ dryRun, spool: undefined });
+        const result = await withoutIdleTimeout(call, () =>
+          performTask(client, { task, caller: caller.name, body }),
+        )
           .catch((error: unknown) => Promise.reject(taskProblem(error, body) ?? error))
           .finally(leave);
         return { task: task.name, status: "dry_run", ...result };

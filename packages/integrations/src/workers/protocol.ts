@@ -1,5 +1,5 @@
 /** The messages between a `WorkerPool` and its workers. */
-import { ClientError, InputError } from "@touchmark/client";
+import { ApiError, ClientError, InputError, TransactionError } from "@touchmark/client";
 import { HttpError } from "../server/http-error.ts";
 
 /** Functions by name. Their arguments and results must survive structured cloning. */
@@ -20,6 +20,20 @@ interface SerializedError {
 export type JobOutcome = { readonly result: Uint8Array } | { readonly error: SerializedError };
 export type JobResponse = JobOutcome & { readonly residentBytes: number };
 
+/** A running job calls one of the services that the server has given to it. */
+export interface ServiceCall extends JobRequest {
+  readonly callId: number;
+}
+
+export type ServiceReply = { readonly callId: number } & (
+  | { readonly value: unknown }
+  | { readonly error: SerializedError }
+);
+
+export async function invoke(functions: object, { name, args }: JobRequest): Promise<unknown> {
+  return await Reflect.apply(Reflect.get(functions, name), functions, args);
+}
+
 /** Ends a worker whose job has used its CPU time. Unlike SIGXCPU, it writes no core dump. */
 export const CPU_LIMIT_SIGNAL = "SIGVTALRM";
 
@@ -35,7 +49,9 @@ export function tooComplex(problem: string): HttpError {
   return new HttpError(413, TOO_COMPLEX, `The file or query ${problem}. ${advice}`);
 }
 
-const ERROR_CLASSES = new Map(Object.entries({ HttpError, InputError, ClientError, SyntaxError }));
+const ERROR_CLASSES = new Map(
+  Object.entries({ HttpError, InputError, ClientError, ApiError, TransactionError, SyntaxError }),
+);
 
 export function serializeError(thrown: unknown): SerializedError {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));

@@ -4,10 +4,14 @@ import { Worker } from "node:worker_threads";
 import { formatSize } from "@touchmark/client/text";
 import {
   CPU_LIMIT_SIGNAL,
+  deserializeError,
+  invoke,
   type JobOutcome,
   type JobRequest,
   type JobResponse,
   type Jobs,
+  type ServiceCall,
+  type ServiceReply,
   serializeError,
   tooComplex,
 } from "./protocol.ts";
@@ -31,6 +35,51 @@ const WATCHDOG = `
     if (user + system > cpuMicrosMax) process.kill(process.pid, "${CPU_LIMIT_SIGNAL}");
   }, ${WATCH_INTERVAL_MS});`;
 
+export type CallServer<Services extends Jobs<Services>> = <Name extends keyof Services & string>(
+  name: Name,
+  ...args: Parameters<Services[Name]>
+) => Promise<Awaited<ReturnType<Services[Name]>>>;
+
+/** A worker runs one job at a time. */
+let runningJob: JobRequest | undefined;
+let callCount = 0;
+const openCalls = new Map<number, (reply: ServiceReply) => void>();
+
+/** Calls the services of the running job. */
+export function serverOfJob<Services extends Jobs<Services>>(): CallServer<Services>;
+export function serverOfJob(): (name: string, ...args: unknown[]) => Promise<unknown> {
+  const job = runningJob;
+  return async (name, ...args) => {
+    // A late call would reach the services of the next job, which can have another caller.
+    if (job !== runningJob) throw new Error(`a job called ${name} after it had ended`);
+
+    const callId = callCount++;
+    const reply = await new Promise<ServiceReply>((resolve) => {
+      openCalls.set(callId, resolve);
+      process.send?.({ callId, name, args } satisfies ServiceCall);
+    });
+    openCalls.delete(callId);
+
+    if ("error" in reply) throw deserializeError(reply.error);
+    return reply.value;
+  };
+}
+
+function expandsTooMuch(): JobOutcome {
+  return { error: serializeError(tooComplex(`expands to more than ${formatSize(RESULT_BYTES_MAX)}`)) };
+}
+
+async function outcomeOf(jobs: object, request: JobRequest): Promise<JobOutcome> {
+  try {
+    const result = serialize(await invoke(jobs, request));
+    return result.length > RESULT_BYTES_MAX ? expandsTooMuch() : { result };
+  } catch (thrown) {
+    // An error can quote the file.
+    const error = serializeError(thrown);
+    return serialize(error).length > RESULT_BYTES_MAX ? expandsTooMuch() : { error };
+  }
+}
+
 /** Runs the pool's requests. The arguments of the process are its limits on memory in bytes and on CPU time in seconds. */
 export function serveJobs<T extends Jobs<T>>(jobs: T): void {
   const [, , bytesMax, cpuSecondsMax] = process.argv;
@@ -40,17 +89,17 @@ export function serveJobs<T extends Jobs<T>>(jobs: T): void {
     server: process.ppid,
   };
   const watchdog = new Worker(WATCHDOG, { eval: true, workerData, execArgv: [] });
-  const respond = async ({ name, args }: JobRequest): Promise<JobOutcome> => {
-    const result = serialize(await Reflect.apply(Reflect.get(jobs, name), jobs, args));
-    if (result.length > RESULT_BYTES_MAX)
-      throw tooComplex(`expands to more than ${formatSize(RESULT_BYTES_MAX)}`);
-    return { result };
-  };
-  process.on("message", async (request: JobRequest) => {
+  const run = async (request: JobRequest) => {
+    runningJob = request;
     watchdog.postMessage(process.cpuUsage());
-    const outcome = await respond(request).catch((error: unknown) => ({ error: serializeError(error) }));
+    const outcome = await outcomeOf(jobs, request);
     watchdog.postMessage(undefined);
+    runningJob = undefined;
     process.send?.({ ...outcome, residentBytes: process.memoryUsage.rss() } satisfies JobResponse);
+  };
+  process.on("message", async (message: JobRequest | ServiceReply) => {
+    if ("callId" in message) openCalls.get(message.callId)?.(message);
+    else await run(message);
   });
   // Ctrl-C and service managers signal all processes, but only the server may end a job.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => undefined);

@@ -10,9 +10,13 @@ import { HttpError } from "../server/http-error.ts";
 import {
   CPU_LIMIT_SIGNAL,
   deserializeError,
+  invoke,
   type JobRequest,
   type JobResponse,
   type Jobs,
+  type ServiceCall,
+  type ServiceReply,
+  serializeError,
   tooComplex,
 } from "./protocol.ts";
 
@@ -34,19 +38,47 @@ export interface JobLimits {
   readonly memoryMiBMax: number;
 }
 
+interface JobOwner {
+  /** The name of the API key. */
+  readonly caller: string;
+  /** The functions that the job can call through `serverOfJob`. */
+  readonly services?: object;
+  /** Ends the job, and its worker. */
+  readonly signal?: AbortSignal;
+}
+
 function unavailable(problem: string): HttpError {
   return new HttpError(503, "WORKERS_UNAVAILABLE", `${problem}. Repeat the request later.`);
 }
 
-/** Resolves to undefined if the worker exits first. */
-function nextMessage<T>(worker: ChildProcess): Promise<T | undefined> {
+async function replyTo(call: ServiceCall, services: object): Promise<ServiceReply> {
+  const { callId } = call;
+  try {
+    return { callId, value: await invoke(services, call) };
+  } catch (error) {
+    return { callId, error: serializeError(error) };
+  }
+}
+
+function isServiceCall(message: unknown): message is ServiceCall {
+  return "callId" in Object(message);
+}
+
+/** Replies to the worker's calls until it sends another message. Resolves to undefined if the worker exits first. */
+function nextMessage<T>(worker: ChildProcess, services: object = {}): Promise<T | undefined> {
   return new Promise((resolve) => {
     const finish = (message?: T) => {
-      worker.off("message", finish).off("close", onClose);
+      worker.off("message", onMessage).off("close", onClose);
       resolve(message);
     };
+    const onMessage = async (message: T | ServiceCall) => {
+      if (!isServiceCall(message)) return finish(message);
+      const reply = await replyTo(message, services);
+      // The callback drops the error of a worker that has just died, because "close" reports the real cause.
+      worker.send(reply, () => undefined);
+    };
     const onClose = () => finish();
-    worker.on("message", finish).on("close", onClose);
+    worker.on("message", onMessage).on("close", onClose);
   });
 }
 
@@ -68,39 +100,59 @@ export class WorkerPool<T extends Jobs<T>> {
   }
 
   /** Rejects with the job's own error, with status 413 if it exceeds a limit, or with 503 if it cannot run now. */
-  async run<Name extends keyof T & string>(
-    caller: string,
+  run<Name extends keyof T & string>(caller: string, name: Name, ...args: Parameters<T[Name]>) {
+    return this.runFor({ caller }, name, ...args);
+  }
+
+  /** Like `run`, for a job that calls the server or can be cancelled. */
+  async runFor<Name extends keyof T & string>(
+    owner: JobOwner,
     name: Name,
     ...args: Parameters<T[Name]>
   ): Promise<Awaited<ReturnType<T[Name]>>> {
+    const { caller } = owner;
     const queue = this.queues.get(caller) ?? pLimit(1);
     this.queues.set(caller, queue);
     if (queue.activeCount + queue.pendingCount >= JOBS_PER_CALLER_MAX)
       throw unavailable(`This API key has ${JOBS_PER_CALLER_MAX} files or queries in progress`);
-    return deserialize(await queue(() => this.turns(() => this.execute({ name, args }))));
+    return deserialize(await queue(() => this.turns(() => this.execute({ name, args }, owner))));
   }
 
-  private async execute(request: JobRequest): Promise<Uint8Array> {
+  private async execute(request: JobRequest, { services, signal }: JobOwner): Promise<Uint8Array> {
     const { cpuSecondsMax, memoryMiBMax } = this.limits;
     const worker = this.takeIdle() ?? (await this.start());
-    const timer = setTimeout(() => worker.kill("SIGKILL"), WALL_TIME_FACTOR * cpuSecondsMax * 1_000);
-    worker.send(request);
-    const response = await nextMessage<JobResponse>(worker);
+
+    const kill = () => worker.kill("SIGKILL");
+    const timer = setTimeout(kill, WALL_TIME_FACTOR * cpuSecondsMax * 1_000);
+    signal?.addEventListener("abort", kill);
+    if (signal?.aborted) kill();
+    else worker.send(request);
+    const response = await nextMessage<JobResponse>(worker, services);
+    signal?.removeEventListener("abort", kill);
     clearTimeout(timer);
+
     if (response === undefined) {
       this.requireRunning();
-      if (worker.signalCode === null) throw new Error(`a worker exited with code ${worker.exitCode}`);
-      if (worker.signalCode === CPU_LIMIT_SIGNAL)
-        throw tooComplex(`needs more than ${cpuSecondsMax} s of CPU time`);
-      if (worker.killed) throw unavailable("The server is too busy to finish this file or query");
-      // Its watchdog, V8 or the operating system has killed it.
-      throw tooComplex(`needs more than ${formatSize(memoryMiBMax * MIB)} of memory`);
+      throw this.causeOfExit(worker);
     }
     // Memory that one job leaves behind would count against the next caller.
     if (response.residentBytes > (memoryMiBMax * MIB) / 2) worker.kill("SIGKILL");
     else this.release(worker);
     if ("error" in response) throw deserializeError(response.error);
     return response.result;
+  }
+
+  /** The journal repeats a request only after status 503, so a job that has ended its worker does not run again. */
+  private causeOfExit({ signalCode, exitCode, killed }: ChildProcess): HttpError {
+    const { cpuSecondsMax, memoryMiBMax } = this.limits;
+    if (signalCode === null) {
+      const detail = `The worker for this file or query exited with code ${exitCode}. The server's standard error has the cause.`;
+      return new HttpError(500, "WORKER_FAILED", detail);
+    }
+    if (signalCode === CPU_LIMIT_SIGNAL) return tooComplex(`needs more than ${cpuSecondsMax} s of CPU time`);
+    if (killed) return unavailable("The server is too busy to finish this file or query");
+    // Its watchdog, V8 or the operating system has killed it.
+    return tooComplex(`needs more than ${formatSize(memoryMiBMax * MIB)} of memory`);
   }
 
   private async start(): Promise<ChildProcess> {

@@ -1,7 +1,7 @@
 /** Jobs that never end, or that fail. */
 import { InputError } from "@touchmark/client";
 import { Sqlite } from "@touchmark/client/native";
-import { serveJobs } from "../../src/workers/serve-jobs.ts";
+import { serveJobs, serverOfJob } from "../../src/workers/serve-jobs.ts";
 
 const ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
@@ -21,6 +21,11 @@ const jobs = {
     return buffers.length;
   },
   expand: () => new Uint8Array(65 * 2 ** 20),
+  exit: () => process.exit(7),
+  quote() {
+    throw new InputError("a.csv has an invalid row", "x".repeat(65 * 2 ** 20));
+  },
+  ask: (text: string) => serverOfJob<{ answer: (text: string) => string }>()("answer", text),
   refuse() {
     throw new InputError("a.csv is empty", "Export it again.", "EMPTY");
   },

@@ -1,8 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
-import { bytesSource } from "@touchmark/client/files";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { filePool, workerParsers } from "../../src/tasks/file-parsers.ts";
+import { HttpError } from "../../src/server/http-error.ts";
 import { JOBS_PER_CALLER_MAX, WALL_TIME_FACTOR, WorkerPool } from "../../src/workers/worker-pool.ts";
 import type { TestJobs } from "./test-pool-worker.ts";
 
@@ -54,19 +53,24 @@ test("a job that exceeds a memory limit or fails gets a clear error, and the nex
   const { pool } = startPool();
   await expect(pool.run("cad", "allocate", 600)).rejects.toThrow(/needs more than .* of memory/);
   await expect(pool.run("cad", "expand")).rejects.toThrow("expands to more than");
+  await expect(pool.run("cad", "quote")).rejects.toThrow("expands to more than");
+  await expect(pool.run("cad", "exit")).rejects.toMatchObject({ status: 500, code: "WORKER_FAILED" });
   const refusal = await pool.run("cad", "refuse").catch((error: unknown) => error);
   expect(refusal).toBeInstanceOf(InputError);
   expect(refusal).toMatchObject({ message: "a.csv is empty", advice: "Export it again.", code: "EMPTY" });
   expect(await pool.run("cad", "echo", "next")).toBe("next");
 });
 
-test("a table with too many rows or cells for the server's thread does not leave the worker", async () => {
-  const stopped = new AbortController();
-  onTestFinished(() => stopped.abort());
-  const { parsers } = workerParsers(filePool(stopped.signal))("erp");
-  const countRows = async (text: string) =>
-    (await parsers?.readSheets({ name: "a.csv", source: bytesSource(Buffer.from(text)) }))?.[0].rows.length;
-  await expect(countRows("a\n".repeat(60_001))).rejects.toMatchObject({ status: 413 });
-  await expect(countRows(`a${",".repeat(999)}\n`.repeat(1_001))).rejects.toMatchObject({ status: 413 });
-  expect(await countRows("a\n".repeat(60_000))).toBe(60_000);
+test("a job gets the results and errors of its own services, and its signal ends it", async () => {
+  const { pool } = startPool();
+  const ask = (answer: (text: string) => unknown, signal = new AbortController().signal) =>
+    pool.runFor({ caller: "erp", services: { answer }, signal }, "ask", "rows");
+  expect(await ask((it) => `no ${it}`)).toBe("no rows");
+
+  const refused = ask(() => Promise.reject(new HttpError(403, "SPENDING_LIMIT", "Raise the limit.")));
+  await expect(refused).rejects.toBeInstanceOf(HttpError);
+  await expect(refused).rejects.toMatchObject({ status: 403, code: "SPENDING_LIMIT" });
+
+  const cancelled = new AbortController();
+  await expect(ask(() => cancelled.abort(), cancelled.signal)).rejects.toMatchObject({ status: 503 });
 });

@@ -58,12 +58,14 @@ const BILL_PARTS: readonly PartFields[] = [
 const FIXED = "a job or an order has fixed this bill. Import it under a new revision.";
 const TOO_MANY_SUBSTITUTES = `a line has at most ${SUBSTITUTES_MAX} substitutes`;
 
+/** Undefined if the cell lists too many. It can have millions, so the search stops at the limit. */
 function substituteNames(row: Row) {
-  const numbers = row
-    .raw("substitutes")
-    .split("|")
-    .map((it) => it.trim());
-  return numbers.filter(Boolean).map((it) => [it, ""] as const);
+  const names: (readonly [number: string, revision: string])[] = [];
+  for (const [item] of row.raw("substitutes").matchAll(/[^|\s][^|]*/g)) {
+    if (names.length === SUBSTITUTES_MAX) return undefined;
+    names.push([item.trim(), ""]);
+  }
+  return names;
 }
 
 /** BM-1: checks a component or a substitute. */
@@ -92,10 +94,8 @@ function boundIn(row: Row, name: string, unit: string): string {
 function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
   const [{ unit }, component] = [parts.named(row), parts.named(row, "component")];
   const version = inputOf(row, "component", component, parts);
-  const listed = substituteNames(row).map((it) =>
-    inputOf(row, "substitutes", parts.named(row, "substitutes", it), parts),
-  );
-  if (listed.length > SUBSTITUTES_MAX) row.fail("substitutes", TOO_MANY_SUBSTITUTES);
+  const names = substituteNames(row) ?? row.fail("substitutes", TOO_MANY_SUBSTITUTES);
+  const listed = names.map((it) => inputOf(row, "substitutes", parts.named(row, "substitutes", it), parts));
   // Without this column, the line keeps the substitutes that another file has added.
   const substitutes = row.cells.has("substitutes")
     ? listed
@@ -219,7 +219,7 @@ async function planBills(
   const rows = all.filter((it) => !emptyRows.has(it));
   const parts = await OwnParts.read(
     client,
-    rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...substituteNames(it)]),
+    rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...(substituteNames(it) ?? [])]),
   );
   const newParts = options.knownPartsOnly ? [] : await parts.addMissing(rows, BILL_PARTS);
   const corrections = await planUnitCorrections(rows, BILL_PARTS, parts);

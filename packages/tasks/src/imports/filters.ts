@@ -2,10 +2,11 @@
 import { InputError } from "@touchmark/client";
 import { EMPTY, subjectOf } from "./detection.ts";
 import { filledCells, type Table } from "./header.ts";
-import { type Notation, plainDate, plainNumber } from "./notation.ts";
+import { DECIMAL_MARKS, type Notation, numberMeanings, plainDate, plainNumber } from "./notation.ts";
 import type { Question } from "./questions.ts";
 import { groupsOf, type Row } from "./row.ts";
 import type { Kind } from "./synonyms.ts";
+import { SIGN, splitAmount } from "./units.ts";
 
 export const HIDDEN = "the row is hidden in the workbook";
 const CONDITIONS_MAX = 16;
@@ -16,6 +17,11 @@ const NO = /^(no?|false|0|nein|falsch|dn[pfi]|inactive|(not |un)(fitted|populate
 const NOT_FITTED =
   /^(dn[pfi]|do not (populate|place|fit|install)|not (fitted|populated)|no ?(fit|pop|stuff))$/i;
 const SUBTOTAL = /^(?:(?:sub)?total|summe)(?: for|:)? (.+)$|^(.+) (?:(?:sub)?total|ergebnis)$/i;
+/** Parts can have such a name too, so it marks a total only if the sum is right. */
+const TOTAL_WORD = /\b(total|summe|gesamt)/i;
+const TOTAL_REASON = "the row is a total or a summary";
+/** The relative error of adding decimal fractions in floating point. */
+const SUM_TOLERANCE = 1e-11;
 const GROUP_DEPTH_MAX = 4;
 /** Databases write "no date" as this day or an earlier one. */
 const NULL_DATE_MAX = "1900-01-01";
@@ -85,7 +91,7 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
     isTotal ||
     (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first))
   )
-    row.exclude("", "the row is a total or a summary");
+    row.exclude("", TOTAL_REASON);
   else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at]))
     row.exclude("", "the row repeats the header");
   else if (cells.length === 1 && header.length > 2 && isTitle && !row.has("serial"))
@@ -110,8 +116,38 @@ export function excludeSubtotals(rows: readonly Row[], isOdoo: boolean): void {
       mentions(at - GROUP_DEPTH_MAX, at, after ?? before) ||
       mentions(at + 1, at + 1 + GROUP_DEPTH_MAX, heading)
     )
-      row.exclude("", "the row is a total or a summary");
+      row.exclude("", TOTAL_REASON);
   }
+}
+
+/** Like a spreadsheet's sum, it takes a value that is not a number as zero. */
+function signedQuantity({ cells }: Row, decimal: Notation["decimal"]): number {
+  const cell = cells.get("quantity");
+  const [text] = splitAmount(cell?.text ?? "");
+  const [number = 0] = numberMeanings(text.replace(SIGN, ""), cell?.isNumber ? "point" : decimal);
+  return SIGN.test(text) ? -Number(number) : Number(number);
+}
+
+/** The decimal mark is not known yet, so either will do. */
+function isSumOf(total: Row, rows: readonly Row[]): boolean {
+  return DECIMAL_MARKS.some((decimal) => {
+    const terms = rows.map((it) => signedQuantity(it, decimal)).filter((it) => it !== 0);
+    const sum = terms.reduce((partial, it) => partial + it, 0);
+    const difference = Math.abs(signedQuantity(total, decimal) - sum);
+    return terms.length > 1 && difference < Math.abs(sum) * SUM_TOLERANCE;
+  });
+}
+
+function mayBeTotal(row: Row): boolean {
+  const label = row.raw("part") || row.raw("name");
+  return label === "" || TOTAL_WORD.test(label);
+}
+
+/** Leaves out the last or first row of a stock list if it names no part, and its quantity is the sum of the others. */
+export function excludeGrandTotal(rows: readonly Row[]): void {
+  const candidates = [...rows.slice(-1), ...rows.slice(0, 1)].filter(mayBeTotal);
+  const othersOf = (row: Row) => rows.filter((it) => it !== row);
+  candidates.find((it) => isSumOf(it, othersOf(it)))?.exclude("", TOTAL_REASON);
 }
 
 /** Rows of one item add up, unless they describe it at different times. */

@@ -17,10 +17,7 @@ interface Detail {
 /** Counts "R1, R2" and "C1-C4". Undefined if the text has anything else. */
 function countDesignators(text: string): number | undefined {
   let count = 0;
-  for (const item of text
-    .replaceAll(/ ?[-–] ?/g, "-")
-    .split(/[\s,;]+/)
-    .filter(Boolean)) {
+  for (const [item] of text.replaceAll(/ ?[-–] ?/g, "-").matchAll(/[^\s,;]+/g)) {
     const [, , first, last] = /^([A-Z]+)(\d{1,5})-\1?(\d{1,5})$/i.exec(item) ?? [];
     if (Number(last) > Number(first)) count += Number(last) - Number(first) + 1;
     else if (/^[\w$+]{1,32}(\d[A-Z]?|\*+|\?)$/i.test(item)) count++;

@@ -62,7 +62,11 @@ export class OwnParts {
 
   static async read(client: TaskClient, names: readonly PartName[]): Promise<OwnParts> {
     const [parts, owner] = [new OwnParts(), await client.me()];
-    let pending = [...new Map(names.map((it) => [it.join("\n"), candidatesOf(it)]))];
+    // A file can name one part a million times.
+    const distinct = new Map<string, PartName>();
+    for (const name of names) distinct.set(name.join("\n"), name);
+
+    let pending = [...distinct].map(([key, name]) => [key, candidatesOf(name)] as const);
     while (pending.length > 0) {
       const keys = pending.map(([, [first]]) => first && { owner, ...first });
       const ids = await follow(client, partNumbers, keys);

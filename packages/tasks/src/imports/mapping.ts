@@ -170,7 +170,7 @@ function extractorOf(pattern: string): Rule["extract"] {
 }
 
 function alternativesIn(text: string | undefined): readonly string[] | undefined {
-  const columns = text?.split("|").map((it) => it.trim());
+  const columns = text?.split("|", ALTERNATIVES_MAX + 1).map((it) => it.trim());
   if (columns === undefined || columns.length <= ALTERNATIVES_MAX) return columns;
   throw new InputError(`a field names more than ${ALTERNATIVES_MAX} columns`, "Use fewer fallback columns.");
 }

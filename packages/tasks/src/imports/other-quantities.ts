@@ -9,12 +9,11 @@ import type { QuantityUse, Question } from "./questions.ts";
 import { type Cell, checkEach, groupsOf, Row, VALUE_BYTES_MAX } from "./row.ts";
 import { rankIn, SYNONYMS } from "./synonyms.ts";
 import { LINES_MAX } from "./table.ts";
-import { knownUnit, splitAmount, splitHeader } from "./units.ts";
+import { knownUnit, SIGN, splitAmount, splitHeader } from "./units.ts";
 import { applyHeaderScale } from "./values.ts";
 
 const LISTED_UNITS_MAX = 5;
 const TOTAL_DECIMALS_MAX = 6;
-const SIGN = /^[-−]\s*|-$/;
 /** A column can be named after any warehouse, so only these names show that its numbers are not quantities. */
 const OTHER_WORDS =
   /[$€£%]|\b(prices?|costs?|value|valuation|rate|usd|eur|gbp|tax|vat|discount|percent|weight|length|width|height|size|date|time|days|year|rev|revision|ean|gtin|upc|barcode)\b|(preis|wert|gewicht|datum|nummer)\b|\b(id|no|nr|number|code|sku)\W*$/;

@@ -4,6 +4,7 @@ import type { Sheet } from "@touchmark/client/files";
 import { Detection, subjectOf } from "./detection.ts";
 import {
   excludeDecoration,
+  excludeGrandTotal,
   excludeHidden,
   excludeSubtotals,
   excludeUnusedLine,
@@ -242,6 +243,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const unnumbered = identifyParts(all, kind, detection, isNumberChosen);
   await checkEach(all, (it) => excludeDecoration(it, kind, table));
   if (detection.has("quantity")) excludeSubtotals(all, detection.system === "Odoo");
+  if (kind === "stock") excludeGrandTotal(kept());
   const lines = kept();
   const today = now.toISOString().slice(0, 10);
   const isOpen = (field: string) => mapping.rules.has(field) && !mapping.given.has(field);

@@ -71,6 +71,9 @@ export function knownUnit(spelling: string): string | undefined {
   return UNITS.get(key) ?? (key.length > 2 ? UNITS.get(key.replace(/s$/, "")) : undefined);
 }
 
+/** A minus sign. Some systems write it after the number. */
+export const SIGN = /^[-−]\s*|-$/;
+
 /** Splits "2.5 m", "4x" and "x4". The unit is empty if the text has none. */
 export function splitAmount(text: string): readonly [number: string, unit: string] {
   const [, count] = /^[x×] ?(\d+)$/i.exec(text) ?? [];

@@ -92,7 +92,7 @@ function partialImport({ job, maker, prefix, qifUnits, isConfidential }: QifImpo
 async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   const { qif: file, instrument, standard, isConfidential } = input;
   const qif = await import("@touchmark/standards/qif");
-  const { readQif } = client.options.parsers ?? qif;
+  const readQif = client.options.parsers?.readQif ?? qif.readQif;
   const document = await readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
   if (total === 0 || total > RESULTS_MAX)

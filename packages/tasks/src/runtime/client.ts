@@ -159,7 +159,7 @@ export interface Progress {
   readonly total?: number;
 }
 
-/** The costly work on a file, other than measuring a model. A server runs it in a worker. */
+/** The costly work on a file, other than measuring a model. A server runs it in a worker, or limits it. */
 export interface FileParsers {
   readonly readQif: (file: FileInput, units?: readonly string[]) => Promise<QifDocument>;
   readonly readSheets: (file: FileInput) => Promise<readonly [Sheet, ...Sheet[]]>;
@@ -192,7 +192,7 @@ export interface TaskClientOptions {
   /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
   readonly readModel?: ModelReader | undefined;
   /** By default, these run on the calling thread. */
-  readonly parsers?: FileParsers | undefined;
+  readonly parsers?: Partial<FileParsers> | undefined;
   /** Called before a task reads or manages a stored file. It throws to refuse. */
   readonly checkFileType?: ((mediaType: string) => void) | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */

@@ -1,0 +1,68 @@
+/** The server's side of an import. A worker reads the file and the ledger, and the server only signs and stores. */
+import type { Outcome, RunEntries, RunOutbox } from "@touchmark/client";
+import type { AnyTask } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks/internal";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
+import type { ImportJobs } from "./import-pool-worker.ts";
+import type { PerformTask, TaskCall } from "./perform.ts";
+import type { Uploads } from "./uploads.ts";
+
+/** An import also waits for the ledger. It has its own workers, so that it delays no other file. */
+const IMPORT_LIMITS: JobLimits = { cpuSecondsMax: 300, memoryMiBMax: 1_280 };
+
+export function isImport({ name }: AnyTask): boolean {
+  return DOMAINS.imports.prefixes.some((it) => name.startsWith(`${it}.`));
+}
+
+/** The request, and the parts of its client that can be sent to another process. */
+async function jobOf(client: TaskClient, { task, caller, body }: TaskCall) {
+  const { apis, for: company, dryRun, preview, capsCost, idempotencyKey, timeoutMs } = client.options;
+  const { store, readCheckpoint: _, ...trusted } = client.options.trusted;
+  const signer = await client.signer();
+  return {
+    task: task.name,
+    caller,
+    body,
+    options: { for: company, dryRun, preview, capsCost, idempotencyKey, timeoutMs },
+    nodes: apis.map((it) => ({ url: it.url, timeoutMs: it.timeoutMs })),
+    trusted,
+    trustState: store?.load(),
+    algorithm: signer.algorithm,
+    publicKey: signer.publicKey,
+    // The company's list of partners is encrypted to this key.
+    decryptionKey: signer.decryptionKey?.(),
+  };
+}
+
+export type ImportJob = Awaited<ReturnType<typeof jobOf>>;
+
+/** Steps go through the client's store, so the journal's lease and the API key's spending limit apply to them. */
+function servicesOf(client: TaskClient, uploads: Uploads, caller: string) {
+  const { store, options } = client;
+  return {
+    sign: async (message: Uint8Array) => (await client.signer()).sign(message),
+    readCheckpoint: () => options.trusted.readCheckpoint?.(),
+    recordOutcome: (outcome: Outcome) => options.onOutcome?.(outcome),
+    getEntry: (name: string, key: string) => store.open(name).get(key),
+    listEntries: (name: string) => store.open(name).entries(),
+    replaceEntry: (name: string, ...change: Parameters<RunOutbox["replace"]>) =>
+      store.open(name).replace(...change),
+    removeEntries: (name: string, expected: RunEntries) => store.remove(name, expected),
+    getUpload: (id: string, field?: string) => uploads.get(caller, id, field),
+    addUpload: (name: string, content: Uint8Array) => uploads.add(caller, name, content),
+  };
+}
+
+export type ImportServices = ReturnType<typeof servicesOf>;
+
+/** The signal ends all workers. None starts before the first import. */
+export function importsInWorkers(uploads: Uploads, signal: AbortSignal): PerformTask {
+  const entry = new URL("./import-pool-worker.ts", import.meta.url);
+  const pool = new WorkerPool<ImportJobs>(entry, IMPORT_LIMITS, signal);
+  return async (client, call) => {
+    const { caller } = call;
+    const owner = { caller, services: servicesOf(client, uploads, caller), signal: client.signal };
+    return await pool.runFor(owner, "runImport", await jobOf(client, call));
+  };
+}
