@@ -2,10 +2,16 @@
 import { listValidators } from "@touchmark/api";
 import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import { bytesToHex, HOUR, must, SECOND } from "@touchmark/core";
+import { bytesToHex, HOUR, hexToBytes, must, SECOND, toDigest } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
-import { buildArchive, NEXT_VERSION, NODE_SOURCE } from "../e2e/faults/support/next-release.ts";
+import {
+  buildArchive,
+  NEXT_VERSION,
+  NODE_SOURCE,
+  rulesDigestOf,
+} from "../e2e/faults/support/next-release.ts";
 import { signerNamed } from "../support/memory-chain.ts";
+import { backUp, restore } from "./backup.ts";
 import { type Clients, fromNow } from "./clients.ts";
 import { collectBlocks } from "./collect.ts";
 import { operatorOf } from "./genesis.ts";
@@ -29,6 +35,23 @@ export class Procedures {
     await this.erase(host, "SIGKILL");
     host.keyName = newKey;
     await this.join(host);
+    await this.replaceKey(oldKey, host);
+  }
+
+  async restoreFromBackup(host: Host, newKey: string): Promise<void> {
+    const { network, clients } = this;
+    const oldKey = host.keyName;
+    const backup = await backUp(host);
+
+    // The validator signs further blocks, which its backup lacks.
+    await clients.probe("main");
+    await network.untilReady([host], clients.heights.main);
+    await this.erase(host, "SIGKILL");
+
+    host.keyName = newKey;
+    await restore(host, backup);
+    host.isInService = true;
+    host.start();
     await this.replaceKey(oldKey, host);
   }
 
@@ -75,9 +98,10 @@ export class Procedures {
       await Promise.all(batch.map(restart));
       await network.untilReady(batch, clients.heights.main);
     }
+    const digest = toDigest(must(hexToBytes(rulesDigestOf("next")), "a digest"));
     const time = fromNow(UPGRADE_NOTICE);
     await this.enact(
-      { kind: "version.activate", version: NEXT_VERSION, time, waivesDelay: true },
+      { kind: "version.activate", version: NEXT_VERSION, time, waivesDelay: true, digest },
       validators.length,
     );
     await network.until("the consensus rules of the next version", async () => {
