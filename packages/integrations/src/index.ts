@@ -17,6 +17,7 @@ export { Background } from "./server/background.ts";
 export { Database } from "./server/database.ts";
 export { EventLog } from "./server/event-log.ts";
 export { type HttpOptions, HttpServer } from "./server/http.ts";
+export { HttpError } from "./server/http-error.ts";
 export type { Route, ServerContext } from "./server/integration.ts";
 export { promote, requirePrimary } from "./server/replicas.ts";
 export { RUN_ENTRIES_TABLE } from "./server/run-store.ts";

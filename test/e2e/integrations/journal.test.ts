@@ -1,10 +1,11 @@
-import { Api, ClientError, InputError, op } from "@touchmark/client";
+import { Api, ClientError, InputError, type Outcome, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, DAY, must } from "@touchmark/core";
 import { fund } from "@touchmark/devnet";
 import {
   ApiKeys,
   Background,
+  HttpError,
   openSharedDatabase,
   RequestStore,
   Requests,
@@ -15,7 +16,6 @@ import { approvalRequests } from "@touchmark/state";
 import { resolve, TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { HttpError } from "../../../packages/integrations/src/server/http-error.ts";
 import { signerOf } from "../../../packages/node/test/execution/test-chain.ts";
 import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-proxy.ts";
 import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
@@ -174,13 +174,16 @@ test("a replica uploads the encrypted file that a stopped replica has registered
 
 test("a request whose worker dies before it reports an outcome fails, and does not run again", async () => {
   const { replica, paid } = await setUp(100);
-  const onOutcome = () =>
-    Promise.reject(new HttpError(413, "TOO_COMPLEX", "The file needs too much memory."));
+  const death = new HttpError(413, "TOO_COMPLEX", "The file needs too much memory.");
   let attempts = 0;
   const { pay } = await replica({
     prepare(client) {
       attempts++;
-      return Promise.resolve(new TaskClient({ ...client.options, onOutcome }));
+      const onOutcome = async (outcome: Outcome) => {
+        if (outcome.kind === "ok") throw death;
+        await client.options.onOutcome?.(outcome);
+      };
+      return new TaskClient({ ...client.options, onOutcome });
     },
   });
 

@@ -4,9 +4,9 @@ import { request as httpRequest } from "node:http";
 import { catalog, hasColumns, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
+import { Row } from "@touchmark/tasks/internal/imports";
 import { readAddress } from "@touchmark/tasks/internal/messages";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { Row } from "../../../packages/tasks/src/imports/row.ts";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 import { stl } from "../../support/guides/sample-files.ts";
 import { sharedTextWorkbook } from "../../support/workbook.ts";
@@ -434,8 +434,11 @@ test("an import that exceeds a limit fails with the reason, and the journal does
   const tooWide = await uploaded("a.csv", `a${",".repeat(999)}\n`.repeat(1_001));
   // The reason for each skipped row quotes the default.
   const expanding = {
-    file: { name: "a.csv", text: `part,component\n${"Z1,Z1\n".repeat(35_000)}` },
-    mapping: { name: "a.yaml", text: `substitutes: { fields: { substitute: { default: ${"S".repeat(2_000)} } } }` },
+    file: { name: "a.csv", text: `part,component,substitute\n${"Z1,Z1,Z2\n".repeat(35_000)}` },
+    mapping: {
+      name: "a.yaml",
+      text: `substitutes: { fields: { substituteRevision: { default: ${"S".repeat(2_000)} } } }`,
+    },
     skipInvalid: true,
   };
   const logged = max.server.output;
