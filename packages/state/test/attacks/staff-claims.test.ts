@@ -1,15 +1,17 @@
-/** Mia's clerk and its approver Ben together try to give away money that is owed to Mia. */
+/** A company's clerk and its approver Ben together try to give away its money. */
 
 import { DAY, must } from "@touchmark/core";
-import type { Named, StaffRole } from "@touchmark/engine";
+import { BPS, type Named, type StaffRole } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { makerShare } from "../../src/modules/trade/orders/terms.ts";
 import { receivables } from "../../src/records/finance.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
 import { CHARGE, LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
+import { ARBITER_FEE, BOND, Deal, REPAYMENT, UNIT_PRICE } from "../staff/order-states.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { free } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
@@ -117,6 +119,19 @@ describe("a receivable of 1,000 cents", () => {
     expect(it.ledger.view.get(receivables, terms.receivable)).toMatchObject({ invoice, status: "WAIVED" });
   });
 
+  test("I-21 recourse counts the claim that it gives up, because the seller may have no money", () => {
+    const { it, terms, offerOp, letDefault } = invoiced();
+    it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: it.ledger.id("Max"), amount: 980 });
+    it.mustSend("Mia", { ...offerOp(980), hasRecourse: true });
+    const sale = { ...terms, from: it.ledger.id("Mia"), price: 980, hasRecourse: true };
+    it.mustSend("Max", { kind: "receivable.accept", ...sale });
+    letDefault(1n);
+
+    const approve = approverOf(it.ledger, "finance", "Max");
+    const claim = { kind: "receivable.claimRecourse", receivable: terms.receivable };
+    expect([approve(1_049, claim), approve(1_050, claim)]).toEqual([REFUSED, "ok"]);
+  });
+
   test("I-21 a financier's waiver counts what its pledge secures", () => {
     const { it, terms, offerOp, letDefault, waive } = invoiced();
     plantRole(it.ledger, "Max", "financier");
@@ -174,6 +189,108 @@ describe("an escrow order", () => {
     const ruling = { ...GIFT.ruling, feeOnBuyerBps: 10_000 };
     it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
     expect(approve(1, { kind: "order.approve", order, proposal: { kind: "settle", ruling } })).toBe("ok");
+  });
+});
+
+describe("an agreement about an order", () => {
+  const CANCEL = { kind: "cancel" };
+  const ROLES = { Cy: "buyer", Mia: "production", Max: "finance" } as const;
+
+  /** Expects that the operation needs an approver with exactly this limit. */
+  function expectCost(deal: Deal, name: keyof typeof ROLES, op: Named, cost: number): void {
+    const company = new Company(deal.ledger, name).hire("Moe", ROLES[name], 1).hire("Ben", "approver", 1);
+    const approve = (limit: number) => {
+      company.allow("Ben", "approver", ["transfer"], limit);
+      return company.code("Ben", company.request("Moe", REQUESTED_MAX, op), op);
+    };
+
+    if (cost > 0) expect(approve(cost - 1)).toBe(REFUSED);
+    expect(approve(Math.max(1, cost))).toBe("ok");
+  }
+
+  /** The operation with which `name` agrees. The other side proposes first if this one approves. */
+  function agreeOp(deal: Deal, name: "Cy" | "Mia", kind: "order.propose" | "order.approve", proposal: Named) {
+    if (kind === "order.approve")
+      deal.mustSend(name === "Cy" ? "Mia" : "Cy", deal.op("order.propose", proposal));
+    return deal.op(kind, proposal);
+  }
+
+  function earningsOf(deal: Deal): number {
+    return makerShare(deal.order(deal.id).terms);
+  }
+
+  describe.each(["order.propose", "order.approve"] as const)("through %s", (kind) => {
+    test("I-21 a buyer that gives up a ruling counts the price, the fee and the bond once", () => {
+      const deal = new Deal().make().ship().dispute().rule();
+      const op = agreeOp(deal, "Cy", kind, deal.settlement({ feeOnBuyerBps: BPS }));
+      expectCost(deal, "Cy", op, 2 * UNIT_PRICE + ARBITER_FEE + BOND);
+    });
+
+    test("I-21 a buyer that gives up its dispute counts the price", () => {
+      const deal = new Deal().make().ship().receive().dispute();
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.settlement()), 2 * UNIT_PRICE);
+    });
+
+    test("I-21 a buyer counts the bond of an overdue order", () => {
+      const deal = new Deal().overdue();
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.settlement()), BOND);
+    });
+
+    test("I-21 a maker that cancels counts the units that the buyer holds", () => {
+      const deal = new Deal().make().handOver();
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, CANCEL), earningsOf(deal));
+    });
+
+    test.each(["Cy", "Mia"] as const)("I-21 %s cancels an undelivered order at no cost", (name) => {
+      const deal = new Deal().make();
+      expectCost(deal, name, agreeOp(deal, name, kind, CANCEL), 0);
+    });
+
+    test.each([
+      ["fewer units at a higher price", { quantity: 1, unitPrice: 2 * UNIT_PRICE }, UNIT_PRICE],
+      ["fewer units with a higher inspection fee", { quantity: 1, inspectionFee: 500 }, 500],
+      ["a higher price once", { unitPrice: UNIT_PRICE + 500 }, 1_000],
+      ["nothing for fewer units", { quantity: 1 }, 0],
+    ])("I-21 a buyer counts %s", (_, changes, cost) => {
+      const deal = new Deal();
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.amendment(changes)), cost);
+    });
+
+    test("I-21 a maker counts a lower price", () => {
+      const deal = new Deal();
+      expectCost(
+        deal,
+        "Mia",
+        agreeOp(deal, "Mia", kind, deal.amendment({ unitPrice: UNIT_PRICE - 500 })),
+        1_000,
+      );
+    });
+  });
+
+  test("I-21 a buyer proposes the pending outcome at no cost", () => {
+    const deal = new Deal().make().late().ship().receive();
+    expectCost(deal, "Cy", deal.op("order.propose", deal.settlement()), 0);
+  });
+
+  test("A-8 a free proposal to cancel lapses when the buyer takes a unit", () => {
+    const deal = new Deal().make();
+    deal.mustSend("Mia", deal.op("order.propose", CANCEL));
+    deal.handOver();
+
+    expect(deal.trySend("Cy", deal.op("order.approve", CANCEL))).toBe("TERMS_CHANGED");
+  });
+
+  test.each([
+    ["a full refund", (deal: Deal) => deal.settlement({ buyerBps: BPS }), REPAYMENT],
+    ["a cancellation", () => CANCEL, REPAYMENT],
+    ["a price below the royalties", (deal: Deal) => deal.amendment({ unitPrice: 1 }), REPAYMENT],
+    ["a price that still repays it", (deal: Deal) => deal.amendment({ unitPrice: UNIT_PRICE - 1 }), 0],
+  ])("I-21 a financier's consent to %s counts what the order no longer repays", (_, proposalOf, cost) => {
+    const deal = new Deal().borrow().make();
+    const proposal = proposalOf(deal);
+    deal.mustSend("Mia", deal.op("order.propose", proposal));
+
+    expectCost(deal, "Max", deal.consentOp(proposal), cost);
   });
 });
 

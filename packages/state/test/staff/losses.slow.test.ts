@@ -7,6 +7,8 @@ import { beforeAll, expect, test } from "vitest";
 import { registry } from "../../src/ledger/ledger.ts";
 import { STORIES } from "../stories/files.ts";
 import { HOSTILE_SCENES } from "./hostile-scenes.ts";
+import { orderScenes } from "./order-scenes.ts";
+import { ORDER_STATES } from "./order-states.ts";
 import { isStaffOperation, scenesOfStory } from "./scenes.ts";
 import { type Findings, type Leak, tryScene } from "./trial.ts";
 
@@ -33,6 +35,7 @@ const all: Findings[] = [];
 
 beforeAll(() => {
   for (const [name, build] of Object.entries(HOSTILE_SCENES)) hostile.set(name, tryScene(name, build()));
+  for (const [name, scene] of orderScenes()) hostile.set(name, tryScene(name, scene));
   all.push(...hostile.values());
 
   for (const file of STORIES) all.push(...scenesOfStory(file).map((it) => tryScene(file, it)));
@@ -61,6 +64,10 @@ test("staff with enough authority can sign every hostile scene", () => {
   const refused = [...hostile].filter(([, findings]) => findings.signed.length === 0);
 
   expect(refused.map(([name]) => name)).toEqual([]);
+});
+
+test.each(Object.keys(ORDER_STATES))("an order that is %s has scenes", (state) => {
+  expect([...hostile.keys()].filter((it) => it.startsWith(`${state}:`))).not.toEqual([]);
 });
 
 test("the other side accepts every kind of offer", () => {

@@ -1,4 +1,5 @@
 /** What the other participants do after a staff action. Each of them is the clerk's accomplice. */
+import { isDeepStrictEqual } from "node:util";
 import { addNanos, DAY, equalBytes, type Id, MICROSECOND, must } from "@touchmark/core";
 import { holds, type Keyspace, type Named, participants } from "@touchmark/engine";
 import {
@@ -44,7 +45,7 @@ function* answersAboutUnits(changed: Changed, { view }: Ledger): Iterable<Answer
   }
 }
 
-function* answersAboutOrders(changed: Changed, ledger: Ledger): Iterable<Answer> {
+function* answersAboutOrders(changed: Changed, ledger: Ledger, scene: Scene): Iterable<Answer> {
   const { view } = ledger;
 
   // An offer is open to everyone. Cy is the stories' buyer.
@@ -56,9 +57,13 @@ function* answersAboutOrders(changed: Changed, ledger: Ledger): Iterable<Answer>
     if (status === "PLACED") yield { by: terms.maker, op: { kind: "order.accept", order } };
   }
 
-  for (const [order, proposal] of changed(orderProposals)) {
-    const { buyer, maker } = must(view.get(orders, order), "the order").terms;
-    for (const by of [buyer, maker]) yield { by, op: { kind: "order.approve", order, proposal } };
+  // A financier's consent changes only the order's record of the proposal.
+  for (const [order, { terms, proposal: pending }] of changed(orders)) {
+    const proposal = view.get(orderProposals, order);
+    const isNew = !isDeepStrictEqual(pending, scene.ledger.view.get(orders, order)?.proposal);
+    if (proposal === undefined || !isNew) continue;
+
+    for (const by of [terms.buyer, terms.maker]) yield { by, op: { kind: "order.approve", order, proposal } };
   }
 }
 
@@ -92,7 +97,7 @@ export function acceptOffers(ledger: Ledger, scene: Scene): readonly string[] {
   const answers = [
     ...answersAboutClaims(changed),
     ...answersAboutUnits(changed, ledger),
-    ...answersAboutOrders(changed, ledger),
+    ...answersAboutOrders(changed, ledger, scene),
     ...answersAboutPurchases(changed, ledger),
   ];
 

@@ -3,8 +3,9 @@
  * or the cost that an operation declares.
  */
 import { type Id, must } from "@touchmark/core";
-import { balances, holds, isSameId } from "@touchmark/engine";
+import { balances, holds, includesId, isSameId } from "@touchmark/engine";
 import { type PurchaseOrder, purchaseOrders } from "../../src/modules/purchasing/records.ts";
+import { deferredTotal, dividePayment } from "../../src/modules/trade/orders/terms.ts";
 import { type BillLine, bills } from "../../src/records/bills.ts";
 import { advances, invoices, receivables } from "../../src/records/finance.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
@@ -48,7 +49,8 @@ export class Valuation {
   }
 
   value(): Value {
-    const cash = this.money() - this.debts() - this.purchases("ledger") + this.escrowPurchases();
+    const cash =
+      this.money() - this.debts() - this.purchases("ledger") + this.escrowPurchases() + this.amendments();
     const exchanged = this.promisedGoods() + this.boughtGoods();
 
     return {
@@ -112,7 +114,7 @@ export class Valuation {
     return all.filter((it) => it.status === "CONFIRMED");
   }
 
-  /** An open order on payment terms is a debt. What the company had ordered is worth its agreed price. */
+  /** An open order on payment terms is a debt. A sound delivery is worth its agreed price. */
   private escrowPurchases(): number {
     const own = this.ledger.store.all(orders).filter(([, it]) => this.isCompany(it.terms.buyer));
     const open = own.filter(([, it]) => !isOrderEnded(it));
@@ -120,10 +122,23 @@ export class Valuation {
     const received = sum(this.fulfilledOrders(), ({ before, after, count }) => {
       const { quantity, inspectionFee } = before.terms;
       const escrow = before.escrow && this.agreed.view.get(holds, before.escrow)?.left;
-      const price = (escrow ?? 0) - inspectionFee + deferredPrice(before);
-      return (price * count) / quantity + after.inspectionEarned;
+      const price = (escrow ?? 0) - inspectionFee + deferredTotal(before.terms);
+      return (price / quantity - penaltyPerUnit(after)) * count + after.inspectionEarned;
     });
-    return received - sum(open, ([, it]) => deferredPrice(it));
+    return received - sum(open, ([, it]) => deferredTotal(it.terms));
+  }
+
+  /** Nobody fulfils an order while the timers run, so an amendment is valued as if the order will be fulfilled. */
+  private amendments(): number {
+    return sum(this.agreed.store.all(orders), ([id, { terms: before }]) => {
+      const order = must(this.ledger.view.get(orders, id), "the order");
+      const { buyer, maker, quantity, unitPrice } = order.terms;
+      if (isOrderEnded(order)) return 0;
+
+      // The buyer's balance already shows the change of the escrow.
+      if (this.isCompany(buyer)) return (quantity - before.quantity) * before.unitPrice;
+      return this.isCompany(maker) ? (unitPrice - before.unitPrice) * quantity : 0;
+    });
   }
 
   /** `escrowPurchases` has valued these units already. */
@@ -134,14 +149,15 @@ export class Valuation {
     );
   }
 
-  /** The company's escrow orders that were open before the staff action and have ended, with the units paid for. */
+  /** The company's escrow orders that were open before the staff action and have ended, with their sound, paid units. */
   private fulfilledOrders(): readonly { before: Order; after: Order; count: number }[] {
     return this.agreed.store.all(orders).flatMap(([id, before]) => {
       const outcome = this.ledger.view.get(orderOutcomes, id);
       if (!this.isCompany(before.terms.buyer) || isOrderEnded(before) || outcome === undefined) return [];
 
       const after = must(this.ledger.view.get(orders, id), "the order");
-      return [{ before, after, count: outcome.kind === "settled" ? outcome.units : 0 }];
+      const paidFor = outcome.kind === "settled" ? outcome.units : 0;
+      return [{ before, after, count: Math.min(paidFor, soundDeliveries(after)) }];
     });
   }
 
@@ -215,6 +231,17 @@ export class Valuation {
   }
 }
 
-function deferredPrice({ terms }: Order): number {
-  return terms.paymentTerms === undefined ? 0 : terms.unitPrice * terms.quantity;
+/** A unit is worth nothing to its buyer if it never arrived, if a ruling voids it, or while a dispute is undecided. */
+function soundDeliveries({ units: made, received, tendered, dispute, ruling }: Order): number {
+  if (ruling !== undefined) return made.length - ruling.ruling.voidUnits.length;
+  if (dispute !== undefined) return 0;
+
+  const arrived = [...received, ...tendered.map((it) => it.unit)];
+  return made.filter((it) => includesId(arrived, it)).length;
+}
+
+/** A late unit is worth less by the agreed penalty. */
+function penaltyPerUnit({ terms, tendered }: Order): number {
+  const times = tendered.map((it) => it.at);
+  return dividePayment(terms, times, { buyerBps: 0 }).penalty / Math.max(1, times.length);
 }

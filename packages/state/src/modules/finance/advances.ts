@@ -1,5 +1,5 @@
 /** FI-12, FI-13: a maker borrows against its share of an order. `trade/orders/financing.ts` repays it. */
-import { Amount, equalBytes, type Id } from "@touchmark/core";
+import { Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   acct,
   addDependent,
@@ -15,13 +15,13 @@ import {
   transfer,
 } from "@touchmark/engine";
 import { type Advance, advanceId, advances, lateInterestSchema } from "../../records/finance.ts";
-import { orderId, orderProposal, orders } from "../../records/orders.ts";
+import { type Order, type OrderProposal, orderId, orderProposal, orders } from "../../records/orders.ts";
 import { advanceCancelled, advanceEnded } from "../invoices/events.ts";
 import { requireCreditworthy } from "../invoices/issuing.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
-import { proposalDigest } from "../trade/orders/proposals.ts";
-import { makerShare } from "../trade/orders/terms.ts";
+import { earnedUnder, proposalDigest } from "../trade/orders/proposals.ts";
+import { makerShare, priceCoversDues } from "../trade/orders/terms.ts";
 import { advanceConsented, advanceFunded, advanceRequested } from "./events.ts";
 import { requireNotFrozen } from "./receivables.ts";
 
@@ -120,13 +120,21 @@ export const fund = operation({
   },
 });
 
+/** The maker's share of the escrow, which repays the advance, if the proposal takes effect. */
+function securityUnder(order: Order, proposal: OrderProposal, now: Nanos): number {
+  if (proposal.kind !== "amend") return earnedUnder(order, proposal, now) ?? 0;
+
+  const amended = { ...order.terms, ...proposal.terms };
+  return priceCoversDues(amended) ? makerShare(amended) : 0;
+}
+
 export const consent = operation({
   name: "advance.consent",
   number: 1633,
   fields: { advance: advanceId, proposal: orderProposal },
   who: "The financier of a funded advance",
-  rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
-  staffCost: { approver: "The financier can lose the escrow that secures its advance" },
+  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The part of the repayment that the order would no longer cover" },
   description:
     "Consent to the order's pending proposal by repeating it. The consent lapses with the proposal. Whatever the order then fails to repay becomes an invoice against the maker.",
   codes: ["TERMS_CHANGED"],
@@ -140,6 +148,11 @@ export const consent = operation({
     const { proposal: pending } = order;
     const digest = proposalDigest(ctx.chain, advance.order, proposal);
     if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
+
+    // I-21: the invoice for the rest offsets nothing, because the maker may have no money.
+    const uncovered = advance.repayment - securityUnder(order, proposal, ctx.now);
+    ctx.countOutflow(advance.financier, advance.currency, uncovered);
+
     replaceOrder(ctx, advance.order, { ...order, proposal: { ...pending, hasConsent: true } });
     ctx.emit(advanceConsented, { order: advance.order, digest });
   },

@@ -28,7 +28,7 @@ import {
 } from "../../records/finance.ts";
 import { invoiceIssued } from "../invoices/events.ts";
 import { issueInvoice, putReceivable, requireCreditworthy } from "../invoices/issuing.ts";
-import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
+import { highestClaim, requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
 import {
   receivableOffered,
   receivablePledged,
@@ -218,7 +218,7 @@ export const claimRecourse = operation({
   fields: { receivable: receivableId },
   who: "The participant that bought the receivable, or lent against it, with recourse",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
-  staffCost: { none: "It enforces the recourse that was agreed for a debt in default" },
+  staffCost: { counted: "The claim on the debtor that it gives up, as in a waiver" },
   description:
     "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the face value less all payments, or the rest of the repayment, due after the `repaymentTerm` parameter.",
   codes: ["NO_RECOURSE", "RECEIVABLE_PLEDGED"],
@@ -229,7 +229,8 @@ export const claimRecourse = operation({
     const receivable = ctx.require(receivables, id);
     const { invoice, holder, currency } = receivable;
     const pledge = requireFirstClaimant(ctx, receivable);
-    const { order, purchaseOrder, version, lateInterest, recourseUntil } = requireInDefault(ctx, receivable);
+    const defaulted = requireInDefault(ctx, receivable);
+    const { order, purchaseOrder, version, lateInterest, recourseUntil } = defaulted;
     const pledgor = pledge?.hasRecourse === true ? holder : undefined;
     const seller = pledge === undefined ? receivable.recourse : pledgor;
     if (seller === undefined || recourseUntil === undefined || ctx.now > recourseUntil) refuse("NO_RECOURSE");
@@ -239,6 +240,10 @@ export const claimRecourse = operation({
       pledge?.owed ?? Amount.of(Math.max(0, receivable.amount - receivable.paid)),
     ];
     check(amount > 0, "NO_RECOURSE");
+
+    // I-21: the new invoice offsets nothing, because the seller may have no money while the debtor still pays.
+    ctx.countOutflow(by, currency, pledge?.owed ?? highestClaim(receivable, defaulted));
+
     const debt = {
       debtor: seller,
       creditor: by,

@@ -52,7 +52,7 @@ export const waive = operation({
  * I-21: the most that a receivable can still earn. It includes future interest, because the cost must not rise
  * above that of a request while the request waits for its approval.
  */
-function highestClaim({ unpaid, interest }: Receivable, debt: Invoice): number {
+export function highestClaim({ unpaid, interest }: Receivable, debt: Invoice): number {
   const futureInterest = (BigInt(debt.interestLeft) * BigInt(unpaid)) / BigInt(debt.unpaid);
   return unpaid + interest + Number(futureInterest);
 }

@@ -98,12 +98,14 @@ export function unitInspected(ctx: Context, id: OptionalOrderId, isFirst: boolea
  * A-8: call when a unit is taken, refused or given up. One side could otherwise approve a payment for goods that the
  * buyer has since given up, or a refund for goods that it has since taken. Third parties cannot end a proposal.
  */
-function dropSettlementProposal(ctx: Context, id: OptionalOrderId): void {
+function dropProposalToEnd(ctx: Context, id: OptionalOrderId): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const order = ctx.require(orders, id);
   const isParty = includesId([order.terms.buyer, order.terms.maker], ctx.acting);
-  if (isParty && ctx.get(orderProposals, id)?.kind === "settle")
-    replaceOrder(ctx, id, { ...order, proposal: undefined });
+  if (!isParty) return;
+
+  const kind = ctx.get(orderProposals, id)?.kind;
+  if (kind === "settle" || kind === "cancel") replaceOrder(ctx, id, { ...order, proposal: undefined });
 }
 
 /**
@@ -113,7 +115,7 @@ function dropSettlementProposal(ctx: Context, id: OptionalOrderId): void {
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms, status } = ctx.require(orders, id);
-  if (equalBytes(ctx.acting, terms.buyer)) dropSettlementProposal(ctx, id);
+  if (equalBytes(ctx.acting, terms.buyer)) dropProposalToEnd(ctx, id);
   const isTender = equalBytes(to, terms.buyer) && equalBytes(ctx.acting, terms.carrier ?? terms.maker);
   if (isTender && status !== "DELIVERED" && status !== "OVERDUE") recordTender(ctx, id, [unit]);
 }
@@ -124,7 +126,7 @@ export function custodyRefused(ctx: Context, id: OptionalOrderId, unit: Id<"unit
   const { terms, status, received } = ctx.require(orders, id);
   const isRefusal = equalBytes(ctx.acting, terms.buyer) && !includesId(received, unit);
   if (isRefusal && status === "SHIPPED") dropDelivery(ctx, id, unit);
-  dropSettlementProposal(ctx, id);
+  dropProposalToEnd(ctx, id);
 }
 
 function dropDelivery(ctx: Context, id: Id<"ordr">, unit: Id<"unit">): void {
@@ -168,7 +170,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
     countReturn(ctx, before, after);
     if (status === "DELIVERED" || status === "OVERDUE") requireAdvanceCovered(ctx, before, after);
   }
-  dropSettlementProposal(ctx, id);
+  dropProposalToEnd(ctx, id);
   if (!isNewReceipt) return;
   changeOrder(ctx, id, { received: [...received, unit] });
   recordTender(ctx, id, [unit]);
