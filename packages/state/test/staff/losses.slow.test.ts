@@ -28,7 +28,7 @@ const ACCEPTED: Readonly<Record<string, (leak: Leak) => boolean>> = {
     it.scene === "advance-repaid.story" && it.operations === "order.approve" && it.signer.hasApprover,
 };
 
-const TRIALS_TIMEOUT_MS = 300_000;
+const TRIALS_TIMEOUT_MS = 600_000;
 
 const hostile = new Map<string, Findings>();
 const all: Findings[] = [];

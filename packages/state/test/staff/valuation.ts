@@ -119,7 +119,8 @@ export class Valuation {
     const own = this.ledger.store.all(orders).filter(([, it]) => this.isCompany(it.terms.buyer));
     const open = own.filter(([, it]) => !isOrderEnded(it));
 
-    const received = sum(this.fulfilledOrders(), ({ before, after, count }) => {
+    const received = sum(this.fulfilledOrders(), ({ before, after, paidFor }) => {
+      const count = Math.min(paidFor, soundDeliveries(before, after));
       const { quantity, inspectionFee } = before.terms;
       const escrow = before.escrow && this.agreed.view.get(holds, before.escrow)?.left;
       const price = (escrow ?? 0) - inspectionFee + deferredTotal(before.terms);
@@ -143,21 +144,20 @@ export class Valuation {
 
   /** `escrowPurchases` has valued these units already. */
   private boughtGoods(): number {
-    return sum(
-      this.fulfilledOrders(),
-      ({ before, count }) => count * this.worthWithParts(before.terms.version),
-    );
+    return sum(this.fulfilledOrders(), ({ before, after, paidFor }) => {
+      const count = Math.min(paidFor, arrivedUnits(after));
+      return count * this.worthWithParts(before.terms.version);
+    });
   }
 
-  /** The company's escrow orders that were open before the staff action and have ended, with their sound, paid units. */
-  private fulfilledOrders(): readonly { before: Order; after: Order; count: number }[] {
+  /** The company's escrow orders that were open before the staff action and have ended, with the units paid for. */
+  private fulfilledOrders(): readonly { before: Order; after: Order; paidFor: number }[] {
     return this.agreed.store.all(orders).flatMap(([id, before]) => {
       const outcome = this.ledger.view.get(orderOutcomes, id);
       if (!this.isCompany(before.terms.buyer) || isOrderEnded(before) || outcome === undefined) return [];
 
       const after = must(this.ledger.view.get(orders, id), "the order");
-      const paidFor = outcome.kind === "settled" ? outcome.units : 0;
-      return [{ before, after, count: Math.min(paidFor, soundDeliveries(after)) }];
+      return [{ before, after, paidFor: outcome.kind === "settled" ? outcome.units : 0 }];
     });
   }
 
@@ -231,11 +231,13 @@ export class Valuation {
   }
 }
 
-/** A unit is worth nothing to its buyer if it never arrived, if a ruling voids it, or while a dispute is undecided. */
-function soundDeliveries({ units: made, received, tendered, dispute, ruling }: Order): number {
-  if (ruling !== undefined) return made.length - ruling.ruling.voidUnits.length;
-  if (dispute !== undefined) return 0;
+/** A unit is worth nothing to its buyer if it never arrived, if a ruling voids it, or if it was disputed and has no ruling. */
+function soundDeliveries(before: Order, after: Order): number {
+  if (after.ruling !== undefined) return after.units.length - after.ruling.ruling.voidUnits.length;
+  return before.dispute === undefined ? arrivedUnits(after) : 0;
+}
 
+function arrivedUnits({ units: made, received, tendered }: Order): number {
   const arrived = [...received, ...tendered.map((it) => it.unit)];
   return made.filter((it) => includesId(arrived, it)).length;
 }
