@@ -231,7 +231,7 @@ export class Valuation {
   }
 }
 
-/** A unit is worth nothing to its buyer if it never arrived, if a ruling voids it, or if it was disputed and has no ruling. */
+/** A ruling decides which units are sound. Without one, they are the units that arrived and were not disputed. */
 function soundDeliveries(before: Order, after: Order): number {
   if (after.ruling !== undefined) return after.units.length - after.ruling.ruling.voidUnits.length;
   return before.dispute === undefined ? arrivedUnits(after) : 0;
