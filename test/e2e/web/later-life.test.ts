@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { equipMaker, handOverLot, makeStock, publishProduct } from "@touchmark/devnet";
@@ -9,11 +10,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { pdfText } from "../../support/pdf.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
-import { button, card, downloaded, fill, press, savedText, submitForm } from "./support/controls.ts";
+import { button, card, downloaded, fill, press, savedText, submitForm, upload } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const devnet = await webDevnet();
 const { actors } = devnet;
+
+const PARTIES = new URL("../../../examples/integrations/invoices/parties.yaml", import.meta.url);
 
 /** A unit that max has made from a design by ben. */
 async function newUnit() {
@@ -223,6 +226,70 @@ test("every page and document has the right quantities, from a purchase to the r
   for (const row of [`${heat}.*57.kg`, `${turned}.*10.pcs`, `${finished}.*35.pcs`])
     await page.getByRole("row", { name: new RegExp(row) }).waitFor();
   expect(await devnet.run(`production stock --batch ${finished} --as max`)).toMatch(/8pcs.*Recalled/);
+});
+
+test("after a return, the purchase order, its PDF, the batch's history and the recall agree with what happened", async () => {
+  const [valve, batch, order] = [uniqueName("VALVE"), uniqueName("B"), uniqueName("PO")];
+  const [note, replaced, refunded] = [uniqueName("DN"), uniqueName("RMA"), uniqueName("RMA")];
+  for (const command of [
+    `part create ${valve} --name "Ball valve" --as max`,
+    `part share ${valve} --with mia --as max`,
+    `production batch create ${valve} 50 --number ${batch} --as max`,
+    `purchase create ${order} --from max --line "${valve}=40 at 2" --as mia`,
+    `purchase confirm ${order} --as max`,
+    `shipment despatch ${note} --purchase ${order} --as max`,
+    `shipment receive ${note} --as mia`,
+    `shipment return ${note} --goods ${valve}=30 --reference ${refunded} --reason Leaks --as mia`,
+    `shipment return ${note} --goods ${valve}=7 --reference ${replaced} --reason Seized --replace --as mia`,
+    `shipment receive ${refunded} --as max`,
+    `shipment receive ${replaced} --as max`,
+  ])
+    await devnet.run(command);
+
+  const page = await visit(`/purchase-orders?q=${order}`, "mia");
+  const textOf = async (title: string) => (await card(page, title).innerText()).replace(/\s+/g, " ");
+  const printed = async (title: string) => pdfText(await downloaded(page, () => press(page, title)));
+  await page.getByRole("link", { name: order }).click();
+  expect.soft(await textOf("Lines")).toMatch(/Ordered.*Received Returned Still due/i);
+  expect.soft(await textOf("Lines")).toMatch(/40 pcs .*80\.00 EUR.* 40 pcs 37 pcs 7 pcs/);
+  expect.soft(await page.locator("main").innerText()).toMatch(new RegExp(`${refunded}.*30.pcs.*Leaks`, "s"));
+  await checkLayout(page, "purchase order with returns");
+  const pdf = await printed("Printable order");
+  expect.soft(pdf).toMatch(/40 ?pcs .*80\.00 EUR.*Ball valve/);
+  expect.soft(pdf).toMatch(/Ordered Received Returned Still due .*40 ?pcs 40 ?pcs 37 ?pcs 7 ?pcs/);
+  expect.soft(pdf).toMatch(/30 ?pcs .*Leaks/);
+
+  await goTo(page, `/lists/lots?q=${batch}`, "max");
+  await page.getByRole("link", { name: batch, exact: true }).click();
+  await page.locator("main", { hasText: /Returned by customers\s*37\spcs/ }).waitFor();
+  await card(page, "History").getByRole("listitem").first().waitFor();
+  expect.soft(await textOf("History")).toMatch(/Return received from mia \(7pcs.*Return received from mia \(30pcs/);
+
+  await page.getByRole("link", { name: "Supply chain" }).click();
+  await submitForm(page, "Recall affected goods", { Reason: `${batch} leaks` });
+  await page.locator("main", { hasText: /37 of 40 pieces recovered/ }).waitFor();
+  expect.soft(await page.locator("main").innerText()).not.toContain("Tell your supplier");
+  await goTo(page, `/recalls?q=${batch}`);
+  await page.getByRole("link", { name: `${batch} leaks` }).click();
+  expect.soft(await textOf("Affected lots")).not.toMatch(/Supplier/i);
+  expect.soft(await textOf("Affected lots")).toMatch(/47 pcs/);
+  const recall = new URL(page.url()).pathname;
+  await goTo(page, recall, "mia");
+  expect.soft(await textOf("Affected lots")).toMatch(/Supplier.*3 pcs.*max/i);
+  expect.soft(await textOf("Affected lots")).not.toMatch(/Customer/i);
+
+  await goTo(page, `/shipments?q=${note}`);
+  await page.getByRole("link", { name: note }).click();
+  await button(page, "Packing slip").waitFor();
+  expect(await button(page, "Addresses").count()).toBe(1);
+  await button(page, "Addresses").click();
+  const parties = readFileSync(PARTIES, "utf8").replace("  cy:", "  max:");
+  await page.getByLabel("Parties file").setInputFiles(upload("parties.yaml", parties));
+  await button(page, "Use this file").click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  expect(await printed("Packing slip")).toMatch(
+    /Cy & Partner KG Mia Fertigung GmbH Hafenweg 3 Werkstraße 12 20457 Hamburg 80331 München.*Ball valve/,
+  );
 });
 
 test("a recall includes unproven goods only on request, and the page names the goods that no recall covers", async () => {

@@ -34,7 +34,8 @@ import {
 } from "./support/devnet.ts";
 import { despatchPallets } from "./support/shipments.ts";
 
-const { actors, home, url } = await webDevnet();
+const devnet = await webDevnet();
+const { actors, home, url } = devnet;
 
 /** Runs in the page. Returns the id and the `extractable` flag of each machine key. */
 const READ_MACHINE_KEYS = `(async () => {
@@ -99,6 +100,30 @@ test("an order is made, sealed, inspected, delivered and paid, and only the buye
   expect(await tab.locator(".result h1").innerText()).toBe("Genuine item");
   await tab.reload();
   expect(await tab.locator(".result h1").innerText()).toBe("Records verified, item not checked");
+});
+
+test("an order's page, `order show` and `order ship` name a certifier for a seal that replaces an activated one", async () => {
+  const [design, max] = [await newDesign(), await clientOf("max")];
+  const { order, path } = await acceptedOrder(design, { terms: { requiresSeal: true, activation: "maker" } });
+  const id = await produce(order);
+  const unit = idToText("unit", id);
+  const chips = [memoryChip().chip, memoryChip().chip];
+  await createSeals(await clientOf("sealer"), { count: chips.length, chips });
+  await attachSeals(max, { order, chips });
+  await devnet.run(`unit seal retire ${unit} --as max`);
+  await attachSeals(max, { order, chips });
+
+  const page = await visit(path, "max");
+  const steps = page.getByRole("list", { name: "Next steps" });
+  expect.soft(await steps.innerText()).toContain("Ask a certifier to activate the new seals of 1 unit");
+  const shown = await devnet.run(`order show ${design.title} --as max`);
+  expect.soft(shown).toMatch(/a certifier: touchmark unit seal activate unit1/);
+  await expect(shipOrder(max, { order })).rejects.toMatchObject({
+    fix: { task: "unit.seal.activate", record: unit, by: "a certifier" },
+  });
+
+  await activateSeals(await clientOf("certifier"), { units: [id], chips });
+  await button(page, "Ship the order").waitFor();
 });
 
 test("the browser accepts only a machine's own key file and a chip's current file", async () => {

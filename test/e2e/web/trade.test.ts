@@ -1,5 +1,5 @@
 import { parseProcessStep } from "@touchmark/client/files";
-import { Amount, Duration, idToText, SECOND } from "@touchmark/core";
+import { Amount, DAY, Duration, idToText, SECOND } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { createOffer, createOrder } from "@touchmark/tasks/trade";
@@ -43,10 +43,10 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
 });
 
 /** A firm offer needs no acceptance, so its order can be due at once. */
-async function overdueOrder(): Promise<string> {
+async function lateOrder(lateMax: bigint): Promise<string> {
   const [{ version }, max] = [await newDesign(), await clientOf("max")];
   const deal = { version, quantity: 1, currency: "EUR" };
-  const terms = { lateMax: Duration.of(0n), bond: Amount.of(800) };
+  const terms = { lateMax: Duration.of(lateMax), bond: Amount.of(800) };
   const offered = {
     ...deal,
     terms,
@@ -64,11 +64,24 @@ async function checkBothWidths(page: Page, name: string): Promise<void> {
   for (const view of VIEWS) await checkLayout(page, name, view);
 }
 
+test("an order past its due date says that it is late, and when the buyer is refunded", async () => {
+  const page = await visit(await lateOrder(DAY), "cy");
+  await page.getByRole("heading", { name: "The maker has accepted the order" }).waitFor();
+  const notice = page.locator(".notice", { hasText: "This order is late" });
+  await notice.waitFor();
+  expect(await notice.innerText()).toMatch(/not shipped by \d{4}-.*, 20\.00 EUR is refunded at that time/);
+  await expectVisible(page.getByText("Late", { exact: true }));
+  await checkBothWidths(page, "late order");
+
+  await goTo(page, "/orders");
+  await expectVisible(page.getByText("Late", { exact: true }).first());
+});
+
 test("a notice says who gets what, either side disputes it, and the arbiter reads the evidence and rules", async () => {
   const steps = ["print:printer", "anneal=service"].map(parseProcessStep);
   const { order, path } = await acceptedOrder(await newDesign({ steps }));
   await deliver(order);
-  const page = await visit(await overdueOrder(), "max");
+  const page = await visit(await lateOrder(0n), "max");
   await page.getByRole("heading", { name: "The order was not shipped in time" }).waitFor();
   expect(await amountsIn(page, "Who gets what")).toEqual([
     "You get 5.00 EUR",
