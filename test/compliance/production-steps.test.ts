@@ -9,6 +9,7 @@ import { PassportFixture } from "../support/passport-fixture.ts";
 const fixture = new PassportFixture();
 const reader = {
   get: <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(fixture.view.get(space, key)),
+  getEntry: (key: Uint8Array) => Promise.resolve(fixture.ledger.store.get(key)),
   require: <K, V>(space: Keyspace<K, V>, key: K) =>
     Promise.resolve(must(fixture.view.get(space, key), "a record")),
 };

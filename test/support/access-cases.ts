@@ -349,6 +349,12 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       }),
     ],
     [
+      "GET /v1/stock/history",
+      caseOf(PARTY_KEY, `/v1/stock/history?owner=${cy}&lot=${idsOf(world, "lots")[0]}`, {
+        evidence: "items",
+      }),
+    ],
+    [
       "GET /v1/stock/totals",
       caseOf(PARTY_KEY, `/v1/stock/totals?owner=${cy}&lot=${idsOf(world, "lots")[0]}`),
     ],

@@ -235,7 +235,7 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
     `part create ${valve} --name "Ball valve" --as max`,
     `part share ${valve} --with mia --as max`,
     `production batch create ${valve} 50 --number ${batch} --as max`,
-    `purchase create ${order} --from max --line "${valve}=40 at 2" --as mia`,
+    `purchase create ${order} --from max --line "max/${valve}=40 at 2" --as mia`,
     `purchase confirm ${order} --as max`,
     `shipment despatch ${note} --purchase ${order} --as max`,
     `shipment receive ${note} --as mia`,
@@ -257,13 +257,17 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   const pdf = await printed("Printable order");
   expect.soft(pdf).toMatch(/40 ?pcs .*80\.00 EUR.*Ball valve/);
   expect.soft(pdf).toMatch(/Ordered Received Returned Still due .*40 ?pcs 40 ?pcs 37 ?pcs 7 ?pcs/);
-  expect.soft(pdf).toMatch(/30 ?pcs .*Leaks/);
+  expect.soft(pdf).toMatch(/Leaks.* 30 ?pcs/);
 
   await goTo(page, `/lists/lots?q=${batch}`, "max");
   await page.getByRole("link", { name: batch, exact: true }).click();
   await page.locator("main", { hasText: /Returned by customers\s*37\spcs/ }).waitFor();
   await card(page, "History").getByRole("listitem").first().waitFor();
-  expect.soft(await textOf("History")).toMatch(/Return received from mia \(7pcs.*Return received from mia \(30pcs/);
+  expect
+    .soft(await textOf("History"))
+    .toMatch(
+      /Return from mia received by max \(7.*Return from mia received by max \(30.*Goods from max received by mia \(40/,
+    );
 
   await page.getByRole("link", { name: "Supply chain" }).click();
   await submitForm(page, "Recall affected goods", { Reason: `${batch} leaks` });
@@ -280,8 +284,6 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
 
   await goTo(page, `/shipments?q=${note}`);
   await page.getByRole("link", { name: note }).click();
-  await button(page, "Packing slip").waitFor();
-  expect(await button(page, "Addresses").count()).toBe(1);
   await button(page, "Addresses").click();
   const parties = readFileSync(PARTIES, "utf8").replace("  cy:", "  max:");
   await page.getByLabel("Parties file").setInputFiles(upload("parties.yaml", parties));

@@ -108,7 +108,7 @@ test("an order's page, `order show` and `order ship` name a certifier for a seal
   const id = await produce(order);
   const unit = idToText("unit", id);
   const chips = [memoryChip().chip, memoryChip().chip];
-  await createSeals(await clientOf("sealer"), { count: chips.length, chips });
+  await createSeals(await clientOf("sealer"), { chips });
   await attachSeals(max, { order, chips });
   await devnet.run(`unit seal retire ${unit} --as max`);
   await attachSeals(max, { order, chips });

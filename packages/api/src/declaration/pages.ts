@@ -87,3 +87,5 @@ export const searchLine = text(0, 1_024);
 export function searchPageOf<T>(item: Schema<T>) {
   return tuple({ items: list(item, 0, SEARCH_PAGE_MAX), next: optional(searchLine) });
 }
+
+export const afterEncrypted = afterText(/^(?:[0-9a-f]{2}){1,512}$/);

@@ -4,7 +4,7 @@ import { binary, boolean, list, Nanos, optional, text, tuple, type ValueOf } fro
 import { ENTRY_VALUE_BYTES_MAX } from "@touchmark/state";
 import { get } from "../declaration/endpoint.ts";
 import {
-  afterText,
+  afterEncrypted,
   INDEX_PROBLEMS,
   idText,
   limitParameter,
@@ -28,7 +28,6 @@ import { PERIOD_QUERY } from "../declaration/period.ts";
 import { feedEvent } from "./blocks.ts";
 
 export const RECORDS_PAGE_MAX = 200;
-const afterEncrypted = afterText(/^(?:[0-9a-f]{2}){1,512}$/);
 
 const RECORD_SORTS = ["newest", "oldest", "name", "name-desc", "status", "status-desc"] as const;
 export type RecordSort = (typeof RECORD_SORTS)[number];

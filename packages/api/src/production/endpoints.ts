@@ -25,9 +25,11 @@ import {
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
+  afterEncrypted,
   afterText,
   INDEX_PROBLEMS,
   idText,
+  nextCursor,
   PERIOD_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,
@@ -45,6 +47,7 @@ import {
   textParameter,
 } from "../declaration/parameters.ts";
 import { PERIOD_QUERY } from "../declaration/period.ts";
+import { feedEvent } from "../endpoints/blocks.ts";
 
 export const TRACE_RECORDS_MAX = 20;
 
@@ -299,6 +302,22 @@ export const getBatchTotals = get("/v1/stock/totals", {
     "Adds up the movements of the company's whole batch to which a lot belongs. `totals` is absent if the company has no such batch, if the batch has too many lots, or if the node lacks early blocks.",
   query: { owner: idParameter("acct"), lot: idParameter("lot") },
   response: jsonResponse("The totals.", tuple({ totals: optional(batchTotals) })),
+  problems: INDEX_PROBLEMS,
+});
+
+export const listBatchHistory = get("/v1/stock/history", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the events of the company's whole batch to which a lot belongs, newest first. The events of a sold lot end with its sale. More pages may follow a short one. `isComplete` is false if the node lacks the earliest blocks. If the batch has too many lots, `hasAllLots` is false and only the named lot is covered.",
+  query: { owner: idParameter("acct"), lot: idParameter("lot"), after: afterEncrypted, limit: searchLimit },
+  response: pageResponse(
+    tuple({
+      items: list(feedEvent, 0, SEARCH_PAGE_MAX),
+      next: nextCursor,
+      isComplete: boolean,
+      hasAllLots: boolean,
+    }),
+  ),
   problems: INDEX_PROBLEMS,
 });
 

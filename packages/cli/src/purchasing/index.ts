@@ -12,12 +12,14 @@ const packingSlip = documentCommand(
     summary: "Save a shipment's packing slip or delivery note, or a purchase order, as PDF",
     argument: "The reference or id of the shipment or the purchase order",
     examples: ["shipment packing-slip DN-1 --as max"],
+    usesParties: true,
   },
-  async ({ deliveryNoteDocument, purchaseOrderDocument, shipmentPackingSlip }, client, name) => {
-    const order = async () => purchaseOrderDocument(client, (await resolve(client, purchaseOrders, name)).id);
+  async ({ deliveryNoteDocument, purchaseOrderDocument, shipmentPackingSlip }, client, name, parties) => {
+    const order = async () =>
+      purchaseOrderDocument(client, (await resolve(client, purchaseOrders, name)).id, parties);
     if (name.startsWith("pord1")) return await order();
-    if (await findOutsideDelivery(client, name)) return await deliveryNoteDocument(client, name);
-    const slip = findShipment(client, name).then(({ id }) => shipmentPackingSlip(client, id));
+    if (await findOutsideDelivery(client, name)) return await deliveryNoteDocument(client, name, parties);
+    const slip = findShipment(client, name).then(({ id }) => shipmentPackingSlip(client, id, parties));
     return await preferring(slip, order);
   },
 );
@@ -28,8 +30,10 @@ const notices = documentCommand(
     summary: "Save a recall notice for each outside customer as PDF",
     argument: "The recall's reason or id",
     examples: ['shipment delivery notices "Cracks under load" --as mia'],
+    usesParties: true,
   },
-  async ({ recallNotices }, client, name) => recallNotices(client, (await resolve(client, recalls, name)).id),
+  async ({ recallNotices }, client, name, parties) =>
+    recallNotices(client, (await resolve(client, recalls, name)).id, parties),
 );
 
 const receiptExport = exportCommand(

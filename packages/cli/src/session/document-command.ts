@@ -1,9 +1,11 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { readAllBytes } from "@touchmark/client/files";
 import type { TaskClient } from "@touchmark/tasks";
 import type * as Documents from "@touchmark/tasks/internal/documents";
-import { fileInput, saveOutput } from "../terminal/files.ts";
+import { fileInput, readText, saveOutput } from "../terminal/files.ts";
 import { command } from "./command.ts";
+import type { Invocation } from "./invocation.ts";
 
 const SYSTEM_FONTS = [
   "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf",
@@ -12,25 +14,56 @@ const SYSTEM_FONTS = [
   "C:/Windows/Fonts/arial.ttf",
 ];
 
+const PARTIES_FILE = "parties.yaml";
+const PARTIES_FLAG = [
+  "--parties <file>",
+  `A YAML file with the addresses of members (default: ${PARTIES_FILE} in the home directory)`,
+] as const;
+
+interface DocumentHelp {
+  readonly summary: string;
+  readonly argument: string;
+  readonly examples: readonly [string];
+  /** The documents take addresses from a parties file. */
+  readonly usesParties?: boolean;
+}
+
+interface DocumentFlags {
+  readonly font?: string;
+  readonly out?: string;
+  readonly parties?: string;
+}
+
+async function readParties({ session }: Invocation, documents: typeof Documents, given: string | undefined) {
+  const path = given ?? join(session.home, PARTIES_FILE);
+  if (given === undefined && !existsSync(path)) return undefined;
+
+  return documents.parseParties(path, await readText(session.io, path));
+}
+
 /** A command that saves one record's documents as PDF files. */
 export function documentCommand(
   usage: string,
-  help: { readonly summary: string; readonly argument: string; readonly examples: readonly [string] },
+  { usesParties = false, ...help }: DocumentHelp,
   read: (
     documents: typeof Documents,
     client: TaskClient,
     name: string,
+    parties: Documents.Parties | undefined,
   ) => Promise<Documents.PrintedDocument | readonly Documents.PrintedDocument[]>,
 ) {
   return command(usage, {
     ...help,
     flags: [
+      ...(usesParties ? [PARTIES_FLAG] : []),
       ["--font <path>", "A TrueType font for letters outside Western Europe (default: a system font)"],
       ["-o, --out <path>", "Where to save the PDF file"],
     ],
-  }).onRead(async (cli, name: string, flags: { readonly font?: string; readonly out?: string }) => {
+  }).onRead(async (cli, name: string, flags: DocumentFlags) => {
     const documents = await import("@touchmark/tasks/internal/documents");
-    const contents = [await read(documents, cli.client, name)].flat();
+    const parties = usesParties ? await readParties(cli, documents, flags.parties) : undefined;
+    const contents = [await read(documents, cli.client, name, parties)].flat();
+
     const { out, font = SYSTEM_FONTS.find(existsSync) } = flags;
     for (const [at, content] of contents.entries()) {
       const file =

@@ -6,14 +6,14 @@ import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget"
 import { derived, listAudienceOf, type Named, registry } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { type CompactRow, NUMBER_OF } from "./compact-rows.ts";
-import { numberIn, type Sql, unionOf } from "./database.ts";
+import { type Condition, numberIn, type Sql, unionOf } from "./database.ts";
 import { type IndexedEntity, indexedEntities } from "./ids.ts";
 
 /** One page examines at most this many events, so it can be short and still have a `next`. */
 const EXAMINED_MAX = 500;
 
 export const eventPosition = tuple({ height: Height.schema, position: integer(0, Number.MAX_SAFE_INTEGER) });
-type EventPosition = ValueOf<typeof eventPosition>;
+export type EventPosition = ValueOf<typeof eventPosition>;
 
 /** The kinds of event that an audience can read for at least some records. */
 const sharedEvents = derived(
@@ -49,32 +49,81 @@ export function historyRows(event: Named, ids: readonly NamedId[], at: EventPosi
     }));
 }
 
-interface HistoryQuery {
-  readonly entity: IndexedEntity;
-  readonly id: Id<IdKind>;
+export interface HistoryRange {
   readonly after: EventPosition | undefined;
   readonly limit: number;
 }
 
-const NEWEST_EVENTS = `ORDER BY height DESC, position DESC LIMIT ${EXAMINED_MAX + 1}`;
+interface HistoryQuery extends HistoryRange {
+  readonly entity: IndexedEntity;
+  readonly id: Id<IdKind>;
+}
 
-export async function readHistory(
+/** The events of one record that a page draws from. */
+export interface HistorySource {
+  readonly record: string;
+  readonly isSharedOnly: boolean;
+  /** This event and all later ones are left out. */
+  readonly end?: EventPosition | undefined;
+}
+
+type EventReader = Pick<ChainReader, "events">;
+
+/** SQLite limits the terms of a union. */
+const SOURCES_PER_QUERY = 64;
+const END_OF_CHAIN = { height: Height.max, position: 0 };
+
+const NEWEST_EVENTS = `ORDER BY height DESC, position DESC LIMIT ${EXAMINED_MAX + 1}`;
+const EVENTS_BEFORE = `SELECT height, position FROM history_rows
+  WHERE record = ${NUMBER_OF} AND is_shared = ? AND (height, position) < (?, ?) ${NEWEST_EVENTS}`;
+
+function newestFirst(a: EventPosition, b: EventPosition): number {
+  return b.height - a.height || b.position - a.position;
+}
+
+function selectsOf({ record, isSharedOnly, end = END_OF_CHAIN }: HistorySource, after: EventPosition) {
+  const { height, position } = newestFirst(end, after) > 0 ? end : after;
+  const groups = isSharedOnly ? [1] : [0, 1];
+  return groups.map((group): Condition => [EVENTS_BEFORE, record, group, height, position]);
+}
+
+/** Newest first. An event that names several of the records appears once. */
+async function findPositions(sql: Sql, sources: readonly HistorySource[], after: EventPosition) {
+  const found = new Map<string, EventPosition>();
+  for (let at = 0; at < sources.length; at += SOURCES_PER_QUERY) {
+    const selects = sources.slice(at, at + SOURCES_PER_QUERY).flatMap((it) => selectsOf(it, after));
+    const [union, ...parameters] = unionOf(selects);
+
+    for (const row of await sql.query(`${union} ${NEWEST_EVENTS}`, parameters)) {
+      const height = Height.of(numberIn(row, "height"));
+      const position = numberIn(row, "position");
+      found.set(`${height}.${position}`, { height, position });
+    }
+  }
+  return [...found.values()].sort(newestFirst);
+}
+
+export function readHistory(
   sql: Sql,
-  chain: Pick<ChainReader, "view" | "events">,
+  chain: EventReader & Pick<ChainReader, "view">,
   viewer: Viewer,
-  { entity, id, after = { height: Height.max, position: 0 }, limit }: HistoryQuery,
+  { entity, id, ...range }: HistoryQuery,
 ) {
   // N-174: a former owner must not count the present owner's events from the number of pages.
-  const groups = viewer.canList(entity, id, chain.view.get(entity, id)) ? [0, 1] : [1];
-  const range = `SELECT height, position FROM history_rows
-    WHERE record = ${NUMBER_OF} AND is_shared = ? AND (height, position) < (?, ?) ${NEWEST_EVENTS}`;
-  const [union, ...parameters] = unionOf(
-    groups.map((it) => [range, idToText(entity.idKind, id), it, after.height, after.position]),
-  );
-  const positions = (await sql.query(`${union} ${NEWEST_EVENTS}`, parameters)).map((it) => ({
-    height: Height.of(numberIn(it, "height")),
-    position: numberIn(it, "position"),
-  }));
+  const isSharedOnly = !viewer.canList(entity, id, chain.view.get(entity, id));
+  const source = { record: idToText(entity.idKind, id), isSharedOnly };
+  return readMergedHistory(sql, chain, viewer, [source], range);
+}
+
+export async function readMergedHistory(
+  sql: Sql,
+  chain: EventReader,
+  viewer: Viewer,
+  sources: readonly HistorySource[],
+  { after = END_OF_CHAIN, limit }: HistoryRange,
+) {
+  const positions = await findPositions(sql, sources, after);
+
   const items: IndexedEvent[] = [];
   let examined = 0;
   for (const { height, position } of new ReadBudget(REPORT_BYTES).take(positions.slice(0, EXAMINED_MAX))) {

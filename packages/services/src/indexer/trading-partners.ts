@@ -1,9 +1,19 @@
 /** A report shows a company its own lots and units, and the companies with which it traded them directly. */
 import type { TracedLot } from "@touchmark/api";
 import { type Id, idToText, must } from "@touchmark/core";
-import { batches, type Keyspace, lots, orders, type StateView, type Unit, units } from "@touchmark/state";
+import {
+  batches,
+  isGoingBack,
+  type Keyspace,
+  lots,
+  orders,
+  type StateView,
+  shipments,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { queryEach, type Sql, textIn } from "./database.ts";
+import { queryEach, type Row, type Sql, textIn } from "./database.ts";
 import { accountText, storedId } from "./ids.ts";
 
 /** The companies whose records a report covers. Undefined covers all of them. */
@@ -21,12 +31,33 @@ export function scopeOf(viewer: Viewer, { name }: Pick<Keyspace<unknown, unknown
   return [viewer.participant, ...companies].filter((it) => it !== undefined).map(accountText);
 }
 
-const TRANSFERS = "SELECT record, seller, buyer FROM transfers WHERE record IN (?) ORDER BY height, position";
+const TRANSFERS =
+  "SELECT record, seller, buyer, height FROM transfers WHERE record IN (?) ORDER BY height, position";
+const RECEIPTS = `SELECT target AS record, company AS buyer, height, source FROM flows
+  WHERE target IN (?) AND kind = 'received'`;
+
+function transferKey({ record, buyer, height }: Row): string {
+  return `${record} ${buyer} ${height}`;
+}
+
+/** RT-1: a return changes the owner, but it makes nobody a supplier or a customer. */
+async function salesOf({ sql, state }: Reader, records: readonly string[]): Promise<readonly Row[]> {
+  const isReturn = (receipt: Row) => {
+    const source = textIn(receipt, "source");
+    const shipment = source.startsWith("ship1") ? state.get(shipments, storedId("ship", source)) : undefined;
+    return shipment !== undefined && isGoingBack(shipment);
+  };
+  const receipts = await queryEach(sql, RECEIPTS, records);
+  const returns = new Set(receipts.filter(isReturn).map(transferKey));
+
+  const transfers = await queryEach(sql, TRANSFERS, records);
+  return transfers.filter((it) => !returns.has(transferKey(it)));
+}
 
 /** By record: the other side of the scope's latest purchase and of its latest sale. */
-async function partnersOf(sql: Sql, scope: Scope, records: readonly string[]) {
+async function partnersOf(reader: Reader, scope: Scope, records: readonly string[]) {
   const [suppliers, customers] = [new Map<string, Id<"acct">>(), new Map<string, Id<"acct">>()];
-  for (const row of await queryEach(sql, TRANSFERS, records)) {
+  for (const row of await salesOf(reader, records)) {
     const [record, seller, buyer] = [textIn(row, "record"), textIn(row, "seller"), textIn(row, "buyer")];
     if (scope?.includes(buyer) ?? true) suppliers.set(record, storedId("acct", seller));
     if (scope?.includes(seller) ?? true) customers.set(record, storedId("acct", buyer));
@@ -35,11 +66,9 @@ async function partnersOf(sql: Sql, scope: Scope, records: readonly string[]) {
 }
 
 /** Leaves out the lots that the viewer neither may read nor has sold. */
-export async function describeLots(
-  { sql, state, viewer }: Reader,
-  ids: readonly string[],
-): Promise<readonly TracedLot[]> {
-  const { suppliers, customers } = await partnersOf(sql, scopeOf(viewer, lots), ids);
+export async function describeLots(reader: Reader, ids: readonly string[]): Promise<readonly TracedLot[]> {
+  const { state, viewer } = reader;
+  const { suppliers, customers } = await partnersOf(reader, scopeOf(viewer, lots), ids);
   return ids.flatMap((text) => {
     const [id, supplier, customer] = [storedId("lot", text), suppliers.get(text), customers.get(text)];
     const lot = must(state.get(lots, id), "an indexed lot");
@@ -55,12 +84,13 @@ export async function describeLots(
 
 /** Adds the company to which the viewer sold each unit, or for whose order it made the unit. */
 export async function withCustomers<T extends { readonly id: Id<"unit">; readonly record: Unit }>(
-  { sql, state, viewer }: Reader,
+  reader: Reader,
   found: readonly T[],
 ): Promise<readonly (T & { readonly customer: Id<"acct"> | undefined })[]> {
+  const { state, viewer } = reader;
   const scope = scopeOf(viewer, units);
   const { customers } = await partnersOf(
-    sql,
+    reader,
     scope,
     found.map((it) => idToText("unit", it.id)),
   );

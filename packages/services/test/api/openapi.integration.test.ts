@@ -176,6 +176,10 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/stock/batches?owner=${ada}&lots=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
     ),
     get(
+      "/v1/stock/history",
+      `/v1/stock/history?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
+    ),
+    get(
       "/v1/stock/totals",
       `/v1/stock/totals?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
     ),

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { CURRENCY_CODES } from "./iso-codes.ts";
-import { PARTIES_ADVICE, type Parties, type Party, type Vat } from "./parties.ts";
+import { findParty, PARTIES_ADVICE, type Parties, type Party, type Vat } from "./parties.ts";
 
 export type InvoiceParty = Party & { readonly id: string };
 
@@ -19,14 +19,9 @@ function incomplete({ fileName }: Parties, problem: string, fix: string): never 
   throw new InputError(`${fileName}: ${problem}`, `${fix} ${PARTIES_ADVICE}`, "PARTIES_INCOMPLETE");
 }
 
-function entryOf({ byKey }: Parties, { id, name }: LedgerParty): Party | undefined {
-  // A participant could take another's id as its name.
-  return byKey.get(id) ?? (/^acct1/i.test(name) ? undefined : byKey.get(name.toLowerCase()));
-}
-
 function partyOf(parties: Parties, role: string, party: LedgerParty): InvoiceParty {
   const entry =
-    entryOf(parties, party) ??
+    findParty(parties, party) ??
     incomplete(
       parties,
       `the ${role} ${party.name} is not listed`,
@@ -89,7 +84,7 @@ export function detailsOf(charge: Charge, parties: Parties): InvoiceDetails {
   const buyer = partyOf(parties, "buyer", charge.buyer);
   const payee = charge.payee && {
     id: charge.payee.id,
-    name: entryOf(parties, charge.payee)?.name ?? charge.payee.name,
+    name: findParty(parties, charge.payee)?.name ?? charge.payee.name,
   };
   // UBL-SR-19 forbids a payee with the seller's name, such as another account of the same company.
   const details = {

@@ -1,5 +1,6 @@
 /** The parties file, which holds what an invoice needs and the ledger does not record. */
 import { ConfigSection, InputError } from "@touchmark/client";
+import type { LedgerParty } from "./charge.ts";
 import { COUNTRY_CODES, CURRENCY_CODES } from "./iso-codes.ts";
 
 export const PARTIES_ADVICE = "docs/guide/integrations/invoices.md describes the parties file.";
@@ -45,6 +46,11 @@ export interface Parties {
   readonly financeVat: Vat | undefined;
   /** The ISO 4217 code for each ledger currency that has another code. */
   readonly currencies: ReadonlyMap<string, string>;
+}
+
+export function findParty({ byKey }: Parties, { id, name }: LedgerParty): Party | undefined {
+  // A participant could take another's id as its name.
+  return byKey.get(id) ?? (/^acct1/i.test(name) ? undefined : byKey.get(name.toLowerCase()));
 }
 
 function textOf(section: ConfigSection, key: string): string | undefined {

@@ -23,6 +23,7 @@ const MANUAL_STEPS: Partial<Record<ProductionStep["kind"], string>> = {
   inspect: "inspect the units",
   attachSeals: "attach the seals",
   activateSeals: "activate the seals",
+  askCertifier: "ask a certifier to activate the replacement seals",
 };
 
 /** Links an order to the agent's bid. Any other order that binds the maker must fit the policy and its limits. */

@@ -2,6 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, type Nanos } from "@touchmark/core";
+import type { Parties } from "@touchmark/standards/parties";
 import { bpsOf, orderTotal, purchaseOrders, rateCards, receiptAdjustments } from "@touchmark/state";
 import { readAddress, readTracking } from "../messages/order-details.ts";
 import { isPurchase, orderPriceLines, readOrderedPart } from "../pricing/price-check.ts";
@@ -16,6 +17,7 @@ import { addressLines } from "../shop/rate-card-text.ts";
 import { readOrderPage } from "../trade/order-page.ts";
 import { orderBadge } from "../trade/order-reads.ts";
 import { payoutTotal } from "../trade/payouts.ts";
+import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument } from "./pdf.ts";
 import { sentGoodsTable } from "./sent-goods.ts";
 
@@ -122,11 +124,21 @@ export async function orderPackingSlip(client: TaskClient, id: Id<"ordr">): Prom
   };
 }
 
-export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): Promise<PrintedDocument> {
-  const { shipment, sender, receiver, limits, warnings } = await readShipmentPage(client, id);
+export async function shipmentPackingSlip(
+  client: TaskClient,
+  id: Id<"ship">,
+  parties?: Parties,
+): Promise<PrintedDocument> {
+  const { shipment, limits, warnings } = await readShipmentPage(client, id);
   const packing = await readPacking(client, shipment);
   const order = shipment.order && (await getIfReadable(client, purchaseOrders, shipment.order));
   const adjusted = (await getIfReadable(client, receiptAdjustments, id))?.items;
+
+  const goods = itemRows(shipment, packing).map(async (row, at) => ({
+    ...row,
+    cells: [`${row.item}`, await withPartName(client, row.part, shipment.items[at]?.version), row.batch],
+    returned: adjusted?.[at]?.return ?? 0,
+  }));
   return {
     title: "Packing slip",
     fileName: `packing-slip-${shortId("ship", id)}.pdf`,
@@ -136,7 +148,10 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
       "Despatched on": formatDay(shipment.despatchedAt),
       "Transport limits": limits.join("\n"),
     },
-    parties: { From: [sender], "Deliver to": [receiver] },
+    parties: {
+      From: await memberAddress(client, shipment.sender, parties),
+      "Deliver to": await memberAddress(client, shipment.receiver, parties),
+    },
     tables: [
       sentGoodsTable(
         [
@@ -144,11 +159,7 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
           { label: "Part", width: 0.47 },
           { label: "Batch", width: 0.25 },
         ],
-        itemRows(shipment, packing).map((it, at) => ({
-          ...it,
-          cells: [`${it.item}`, it.part, it.batch],
-          returned: adjusted?.[at]?.return ?? 0,
-        })),
+        await Promise.all(goods),
       ),
       {
         columns: [

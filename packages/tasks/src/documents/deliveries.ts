@@ -2,6 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { bytesToKey, type Id, must } from "@touchmark/core";
+import type { Parties } from "@touchmark/standards/parties";
 import { PartnerList } from "../files/partner-list.ts";
 import {
   type DeliveryRow,
@@ -11,15 +12,20 @@ import {
   quantityBack,
   recalledDeliveries,
 } from "../purchasing/delivery-lookup.ts";
-import { participantName } from "../records/names.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDay } from "../runtime/summary.ts";
+import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument } from "./pdf.ts";
 import { sentGoodsTable } from "./sent-goods.ts";
 
 /** The rows must have one customer. */
-async function contentsFor(client: TaskClient, partners: PartnerList, rows: readonly DeliveryRow[]) {
+async function contentsFor(
+  client: TaskClient,
+  partners: PartnerList,
+  rows: readonly DeliveryRow[],
+  parties: Parties | undefined,
+) {
   const { note, partner } = must(rows[0], "a delivered item");
   const { name, contact, number } = must(partners.get(partner), "the customer");
   const columns = [
@@ -28,17 +34,22 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     { label: "Part", width: 0.3 },
     { label: "Batch", width: 0.18 },
   ];
-  const goods = rows.map((it) => ({
+  const goods = rows.map(async (it) => ({
     ...it,
-    cells: [it.note.reference, it.note.customerOrder ?? "", it.part, it.number],
+    cells: [
+      it.note.reference,
+      it.note.customerOrder ?? "",
+      await withPartName(client, it.part, it.version),
+      it.number,
+    ],
     sent: it.quantity,
     returned: quantityBack(it),
   }));
   return {
     // Different names can give the same file name, so the number stays.
     customer: `${name.replaceAll(/[^\p{L}\d]+/gu, "-")}-${number}`,
-    parties: { From: [await participantName(client, note.sender)], To: [name, ...contact.split("\n")] },
-    tables: [sentGoodsTable(columns, goods)],
+    parties: { From: await memberAddress(client, note.sender, parties), To: [name, ...contact.split("\n")] },
+    tables: [sentGoodsTable(columns, await Promise.all(goods))],
     notes: [
       ...new Set(
         rows.flatMap((it) =>
@@ -49,10 +60,17 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
   };
 }
 
-export async function deliveryNoteDocument(client: TaskClient, reference: string): Promise<PrintedDocument> {
+export async function deliveryNoteDocument(
+  client: TaskClient,
+  reference: string,
+  parties?: Parties,
+): Promise<PrintedDocument> {
   const delivery = await findDelivery(client, reference);
+  const partners = await PartnerList.read(client);
+  const rows = await deliveryRows(client, [delivery]);
+
   return {
-    ...(await contentsFor(client, await PartnerList.read(client), await deliveryRows(client, [delivery]))),
+    ...(await contentsFor(client, partners, rows, parties)),
     title: "Delivery note",
     fileName: `delivery-note-${reference.replace(/[^\w-]/g, "_")}.pdf`,
     facts: { Number: reference, Sent: formatDay(delivery.note.sentAt) },
@@ -63,6 +81,7 @@ export async function deliveryNoteDocument(client: TaskClient, reference: string
 export async function recallNotices(
   client: TaskClient,
   recall: Id<"rcll">,
+  parties?: Parties,
 ): Promise<readonly PrintedDocument[]> {
   const { record, rows, gap } = await recalledDeliveries(client, recall);
   if (gap !== undefined) client.warn(gap);
@@ -79,7 +98,7 @@ export async function recallNotices(
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];
   for (const own of customers) {
-    const { customer, ...contents } = await contentsFor(client, partners, own);
+    const { customer, ...contents } = await contentsFor(client, partners, own, parties);
     notices.push({
       ...contents,
       title: "Recall notice",

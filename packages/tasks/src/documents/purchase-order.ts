@@ -1,19 +1,28 @@
 /** The order that a buyer sends to its supplier. */
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, formatMoney } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
+import type { Parties } from "@touchmark/standards/parties";
 import { isPurchaseOpen, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
-import { pricedLines, purchaseCurrency } from "../purchasing/prices.ts";
-import { describeLines, supplierName } from "../purchasing/purchase-page.ts";
-import { participantName } from "../records/names.ts";
+import { pricedLines } from "../purchasing/prices.ts";
+import { describeOrderedLines } from "../purchasing/purchase-page.ts";
+import { describeReturn, type PurchaseReturns, readPurchaseReturns } from "../purchasing/purchase-returns.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDay } from "../runtime/summary.ts";
-import type { PrintedDocument } from "./pdf.ts";
+import { memberAddress, withPartName } from "./names.ts";
+import type { PrintedDocument, Table } from "./pdf.ts";
 
-async function supplierLines(client: TaskClient, order: PurchaseOrder): Promise<readonly string[]> {
-  const { outsideSupplier } = order;
-  if (outsideSupplier === undefined) return [await supplierName(client, order)];
+type OrderedLine = Awaited<ReturnType<typeof describeOrderedLines>>["rows"][number];
+
+async function supplierLines(
+  client: TaskClient,
+  order: PurchaseOrder,
+  parties: Parties | undefined,
+): Promise<readonly string[]> {
+  if (order.supplier !== undefined) return await memberAddress(client, order.supplier, parties);
+
+  const outsideSupplier = must(order.outsideSupplier, "the order's supplier");
   const partner = (await PartnerList.read(client, outsideSupplier)).get(outsideSupplier);
   if (partner === undefined)
     throw new InputError(
@@ -23,16 +32,59 @@ async function supplierLines(client: TaskClient, order: PurchaseOrder): Promise<
   return [partner.name, ...partner.contact.split("\n")];
 }
 
-export async function purchaseOrderDocument(client: TaskClient, id: Id<"pord">): Promise<PrintedDocument> {
+/** An order that is printed again still says what was ordered. These tables say what happened afterwards. */
+function returnTables(lines: readonly OrderedLine[], { items }: PurchaseReturns): readonly Table[] {
+  if (items.length === 0) return [];
+
+  const quantityColumns = ["Ordered", "Received", "Returned", "Still due"];
+  const deliveries = {
+    columns: [
+      { label: "Line", width: 0.07 },
+      { label: "Part", width: 0.33 },
+      ...quantityColumns.map((label) => ({ label, width: 0.15, isNumber: true })),
+    ],
+    rows: lines.map(({ line, part, unit, quantity, received, returned, outstanding }) => [
+      `${line}`,
+      part,
+      ...[quantity, received, returned, outstanding].map((it) => formatMeasurement(it, unit)),
+    ]),
+  };
+
+  const returns = {
+    columns: [
+      { label: "Line", width: 0.07 },
+      { label: "Return", width: 0.2 },
+      { label: "Sent", width: 0.14 },
+      { label: "Reason", width: 0.44 },
+      { label: "Quantity", width: 0.15, isNumber: true },
+    ],
+    rows: items.map((item) => [
+      `${item.line + 1}`,
+      item.shipment.record.reference,
+      formatDay(item.shipment.record.despatchedAt),
+      describeReturn(item),
+      formatMeasurement(item.quantity, item.unit),
+    ]),
+  };
+  return [deliveries, returns];
+}
+
+export async function purchaseOrderDocument(
+  client: TaskClient,
+  id: Id<"pord">,
+  parties?: Parties,
+): Promise<PrintedDocument> {
   const order = await client.require(purchaseOrders, id);
   const { reference, revision, status } = order;
-  const currency = await purchaseCurrency(client, order.currency);
-  const { rows, total, totals } = await describeLines(client, await pricedLines(client, order), currency);
-  const cells = rows.map(({ netAmount, amount, max, unit, ...it }) => {
+  const lines = await pricedLines(client, order);
+  const returns = await readPurchaseReturns(client, id, order);
+  const { rows, total, totals, currency } = await describeOrderedLines(client, order, lines, returns);
+
+  const cells = rows.map(async ({ netAmount, amount, max, unit, ...it }) => {
     const shown = netAmount ?? amount;
     return [
       `${it.line}`,
-      it.part,
+      await withPartName(client, it.part, it.version),
       formatDay(it.dueAt),
       formatMeasurement(it.quantity, unit) + (max ? `\nup to ${formatMeasurement(max, unit)}` : ""),
       // The VAT gets a line of its own.
@@ -52,8 +104,8 @@ export async function purchaseOrderDocument(client: TaskClient, id: Id<"pord">):
       Status: isPurchaseOpen(order) ? undefined : `This order is ${status.toLowerCase()}`,
     },
     parties: {
-      Buyer: [await participantName(client, order.buyer)],
-      Supplier: await supplierLines(client, order),
+      Buyer: await memberAddress(client, order.buyer, parties),
+      Supplier: await supplierLines(client, order, parties),
     },
     tables: [
       {
@@ -65,7 +117,7 @@ export async function purchaseOrderDocument(client: TaskClient, id: Id<"pord">):
           { label: "Price", width: 0.21, isNumber: true },
           { label: "Amount", width: 0.18, isNumber: true },
         ],
-        rows: cells,
+        rows: await Promise.all(cells),
       },
       {
         columns: [
@@ -75,7 +127,10 @@ export async function purchaseOrderDocument(client: TaskClient, id: Id<"pord">):
         rows: sums.slice(0, -1),
         ...(last && { total: last }),
       },
+      ...returnTables(rows, returns),
     ],
-    notes: [`State the number ${reference} on your delivery note and your invoice.`],
+    notes: [`State the number ${reference} on your delivery note and your invoice.`, returns.warning].filter(
+      (it) => it !== undefined,
+    ),
   };
 }

@@ -2,14 +2,29 @@ import { REVERSAL_PREFIX } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { subcontractOf } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
-import { deliveredLots, isEvent, type Named, outsideDeliveries } from "@touchmark/state";
+import { deliveredLots, isEvent, type Named, outsideDeliveries, shipments } from "@touchmark/state";
+import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 const DELIVERED = "Delivered outside the network";
+const ADJUSTMENT_NOUNS = { return: "Return", lower: "Lower receipt", raise: "Higher receipt" } as const;
+
+/** Outside the shipment's own history, the title must say where the goods went. */
+async function itemTitle(client: TaskClient, event: Named, of: string | undefined) {
+  if (!isEvent(event, "shipment.itemDespatched", "shipment.itemReceived")) return undefined;
+  if (of === idToText("ship", event.shipment)) return undefined;
+
+  const purpose = (await client.get(shipments, event.shipment).catch(ignoreDenial))?.adjusts?.purpose;
+  const noun = purpose === undefined ? "Goods" : ADJUSTMENT_NOUNS[purpose];
+  const receiver = await participantName(client, event.receiver);
+  if (event.kind === "shipment.itemDespatched") return `${noun} sent to ${receiver}`;
+
+  return `${noun} from ${await participantName(client, event.sender)} received by ${receiver}`;
+}
 
 /** OP-3, OP-5: the ledger splits a lot for each outside delivery, and again for what it deducts from one. */
-async function deliveryTitle(client: TaskClient, event: Named, of: string) {
+async function deliveryTitle(client: TaskClient, event: Named, of: string | undefined) {
   if (isEvent(event, "delivery.reduced") && event.isOffered)
     return "Offered to the customer, who has joined the network";
   if (isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX))
@@ -40,7 +55,8 @@ export const purchasingDomain: Domain = {
   }),
   entities: ["purchases", "shipments", "credits"],
   records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
-  eventTitle: deliveryTitle,
+  eventTitle: async (client, event, of) =>
+    (await itemTitle(client, event, of)) ?? (await deliveryTitle(client, event, of)),
   events: {
     "credit.issued": "Credit note issued",
     "shipment.adjusted": "Return or correction accepted",

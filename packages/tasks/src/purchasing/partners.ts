@@ -17,7 +17,9 @@ export const setPartner = task({
   input: {
     partner: field.text("Partner", "Its name", NAME).positional(),
     contact: field
-      .text("Contact details", "Where to send a recall notice", { bytesMax: PARTNER_CONTACT_BYTES_MAX })
+      .text("Contact details", "Its address, for orders, delivery notes and recall notices", {
+        bytesMax: PARTNER_CONTACT_BYTES_MAX,
+      })
       .optional(),
     rename: field.text("New name", "Replaces the name in all your records", NAME).optional(),
   },

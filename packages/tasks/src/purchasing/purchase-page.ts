@@ -11,7 +11,6 @@ import {
   lineAmount,
   maxDelivery,
   type PurchaseChange,
-  type PurchaseLine,
   type PurchaseOrder,
   purchaseOrders,
   purchaseTotal,
@@ -25,6 +24,12 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { describeLateInterest } from "../trade/order-summary.ts";
 import { describePrice, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
+import {
+  deliveredQuantities,
+  orderedLines,
+  type PurchaseReturns,
+  readPurchaseReturns,
+} from "./purchase-returns.ts";
 
 /** Undefined if the price includes VAT. */
 function netAmount({ price, quantity }: LineTerms): number | undefined {
@@ -60,12 +65,7 @@ export function totalsOf(lines: readonly LineTerms[], currency: CurrencyFormat):
   ];
 }
 
-export async function describeLines(
-  client: TaskClient,
-  lines: readonly LineTerms[],
-  currency: CurrencyFormat,
-  delivered: readonly PurchaseLine[] = [],
-) {
+async function describeLines(client: TaskClient, lines: readonly LineTerms[], currency: CurrencyFormat) {
   const rows = lines.map(async (terms, index) => {
     const { version, quantity, price, dueAt } = terms;
     const unit = unitOfVersion(await client.require(designVersions, version));
@@ -77,8 +77,6 @@ export async function describeLines(
       quantity,
       max: terms.toleranceBps ? maxDelivery(terms) : undefined,
       unit,
-      inTransit: delivered[index]?.inTransit ?? 0,
-      received: delivered[index]?.received ?? 0,
       // A unit price can be a fraction of a minor unit, so it is text.
       price: price && describePrice(price, currency, unit),
       netAmount: netAmount(terms),
@@ -89,17 +87,46 @@ export async function describeLines(
   });
   const isPriced = lines.every((it) => it.price !== undefined);
   const total = isPriced ? purchaseTotal(lines) : undefined;
-  const received = lines.reduce((sum, it, at) => sum + lineAmount(it.price, delivered[at]?.received ?? 0), 0);
-  return { rows: await Promise.all(rows), currency, total, received, totals: totalsOf(lines, currency) };
+  return { rows: await Promise.all(rows), currency, total, totals: totalsOf(lines, currency) };
 }
 
 type PurchaseTable = Awaited<ReturnType<typeof describeLines>>;
 export type PurchaseRow = PurchaseTable["rows"][number];
 
-export function describeTotals({ totals, total, received, currency }: PurchaseTable): string {
+/** The order as it was agreed, and what has been received and returned. `lines` have the readable prices. */
+export async function describeOrderedLines(
+  client: TaskClient,
+  order: PurchaseOrder,
+  lines: readonly LineTerms[],
+  returns: PurchaseReturns,
+) {
+  const currency = await purchaseCurrency(client, order.currency);
+  const table = await describeLines(client, orderedLines(lines, returns), currency);
+  const rows = table.rows.map((row, at) => ({ ...row, ...deliveredQuantities(order, returns, at) }));
+
+  const reducedTotal = purchaseTotal(lines);
+  const isReduced = table.total !== undefined && reducedTotal !== table.total;
+  const reduction = { label: `Total after returns, ${WITH_VAT}`, value: formatMoney(reducedTotal, currency) };
+
+  return { ...table, rows, totals: isReduced ? [...table.totals, reduction] : table.totals };
+}
+
+/** The value of the goods that the buyer has received and kept. */
+function keptValue(order: PurchaseOrder, lines: readonly LineTerms[]): number {
+  return lines.reduce((sum, it, at) => sum + lineAmount(it.price, order.lines[at]?.received ?? 0), 0);
+}
+
+export function describeTotals(
+  table: PurchaseTable & { readonly kept: number },
+  hasReturns: boolean,
+): string {
+  const { totals, total, kept, currency } = table;
   const sentences = totals.map((it) => `${it.label}: ${it.value}.`);
-  if (total !== undefined && received > 0 && received !== total)
-    sentences.push(`Value received at these prices, ${WITH_VAT}: ${formatMoney(received, currency)}.`);
+
+  if (total !== undefined && kept > 0 && kept !== total) {
+    const label = hasReturns ? "Value received and kept" : "Value received";
+    sentences.push(`${label} at these prices, ${WITH_VAT}: ${formatMoney(kept, currency)}.`);
+  }
   return sentences.join(" ");
 }
 
@@ -152,19 +179,26 @@ export function readableLines(client: TaskClient, terms: PurchaseChange): Promis
 
 export async function readPurchasePage(client: TaskClient, id: Id<"pord">) {
   const order = await client.require(purchaseOrders, id);
-  const currency = await purchaseCurrency(client, order.currency);
-  const tableOf = async (terms: PurchaseChange) =>
-    await describeLines(client, await readableLines(client, terms), currency, order.lines);
+  const lines = await readableLines(client, order);
+  const returns = await readPurchaseReturns(client, id, order);
+  const table = await describeOrderedLines(client, order, lines, returns);
+
+  const describeChange = async (change: PurchaseChange) => {
+    const proposed = await readableLines(client, change);
+    return { ...(await describeLines(client, proposed, table.currency)), kept: keptValue(order, proposed) };
+  };
   const { proposal } = order;
   return {
     order,
+    returns,
     buyer: await participantName(client, order.buyer),
     supplier: await supplierName(client, order),
     payment: describePurchasePayment(order.payment),
-    ...(await tableOf(order)),
+    ...table,
+    kept: keptValue(order, lines),
     proposal: proposal && {
       by: await participantName(client, proposal.by),
-      ...(await tableOf(proposal.change)),
+      ...(await describeChange(proposal.change)),
     },
   };
 }

@@ -23,6 +23,7 @@ import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import { describePrice } from "./prices.ts";
 import { describeTotals, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
+import { describeReturn, listRelatedShipments } from "./purchase-returns.ts";
 import {
   differenceBadge,
   findShipment,
@@ -79,12 +80,9 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   dueAt: out.time("Due", (it) => it.dueAt),
 }));
 
-const SHIPMENTS_CHECKED_MAX = 1_000;
-
 async function readDifferences(client: TaskClient, id: Id<"pord">) {
   const differs = (it: Shipment) => it.order !== undefined && equalBytes(it.order, id) && hasDifferences(it);
-  const query = { of: idToText("pord", id), limit: SHIPMENTS_CHECKED_MAX, signal: client.signal };
-  const { items, next } = await client.api.list(shipments, query);
+  const { items, next } = await listRelatedShipments(client, idToText("pord", id));
   const claimed = items.filter((it) => differs(it.record)).map((it) => it.id);
   const proven = claimed.length === 0 ? [] : await client.getMany(shipments, claimed);
   return {
@@ -129,9 +127,10 @@ export const showPurchase = read({
     lines: out
       .table(
         "Lines",
-        (it) => it.rows,
+        ({ rows, returns }) => rows.map((row) => ({ ...row, hasReturns: returns.items.length > 0 })),
         (row) => ({
           ...LINE_COLUMNS,
+          quantity: row.quantity("Ordered", (it) => [it.quantity, it.unit]),
           // Only four columns fit on a phone.
           price: row
             .text("Price", (it) => it.price)
@@ -142,17 +141,54 @@ export const showPurchase = read({
             .optional()
             .wide(),
           received: row.quantity("Received", (it) => [it.received, it.unit]),
+          returned: row
+            .quantity("Returned", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
+            .optional(),
+          stillDue: row
+            .quantity("Still due", (it) => (it.hasReturns ? [it.outstanding, it.unit] : undefined))
+            .optional()
+            .wide(),
         }),
       )
-      .note(describeTotals),
+      .note((it) => describeTotals(it, it.returns.items.length > 0)),
+    returns: out
+      .table(
+        "Returns",
+        ({ returns, rows }) =>
+          returns.items.length > 0
+            ? returns.items.map((item) => ({ ...item, part: rows[item.line]?.part }))
+            : undefined,
+        (row) => ({
+          shipment: row.reference(
+            "Return",
+            "ship",
+            (it) => it.shipment.id,
+            (it) => it.shipment.record.reference,
+          ),
+          endedAt: row.time("Accepted", (it) => it.shipment.record.endedAt).wide(),
+          line: row.integer("Line", (it) => it.line + 1).wide(),
+          part: row.text("Part", (it) => it.part).wide(),
+          quantity: row.quantity("Quantity", (it) => [it.quantity, it.unit]),
+          reason: row.text("Reason", describeReturn),
+        }),
+      )
+      .note(({ returns }) =>
+        returns.items.some((it) => !it.reopens)
+          ? "The quantities in a change of this order exclude the goods that are not to be delivered again."
+          : undefined,
+      ),
     proposal: out
       .table(
         "Proposed lines",
         (it) => it.proposal?.rows,
         () => LINE_COLUMNS,
       )
-      .note(({ proposal: it }) => it && `${it.by} proposes a change. ${describeTotals(it)}`),
-    warnings: out.warnings(({ differing, hasMoreShipments }) => [
+      .note(
+        ({ proposal: it, returns }) =>
+          it && `${it.by} proposes a change. ${describeTotals(it, returns.items.length > 0)}`,
+      ),
+    warnings: out.warnings(({ differing, hasMoreShipments, returns }) => [
+      returns.warning,
       ...differing.map((it) => `Shipment ${it.reference} was received with differences.`),
       hasMoreShipments &&
         "Not all shipments were checked for differences. See the order's list of shipments.",

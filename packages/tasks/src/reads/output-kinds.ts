@@ -305,7 +305,8 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
         by,
         async text(context) {
           const command = (await context.commandOf?.(suggestion)) ?? suggestion.task;
-          return by ? `${await nameOf(context, by)}: ${command}` : command;
+          const name = by ? await nameOf(context, by) : suggestion.by;
+          return name ? `${name}: ${command}` : command;
         },
       }),
     });

@@ -43,6 +43,6 @@ export interface Domain {
   /** The titles of the events whose names are unclear as they are. */
   readonly events?: Readonly<Record<string, string>>;
   /** A title that depends on the event. False leaves it out of the history of the record `of`. */
-  eventTitle?(client: TaskClient, event: Named, of: string): Promise<string | false | undefined>;
+  eventTitle?(client: TaskClient, event: Named, of: string | undefined): Promise<string | false | undefined>;
   readonly inbox?: Partial<InboxTexts<string>>;
 }

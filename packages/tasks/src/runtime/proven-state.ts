@@ -9,7 +9,7 @@ import { isAccessDenied } from "./ledger-reads.ts";
  * may not read appears not to exist. `entries` are already proven, and are keyed by store key.
  */
 export async function withProvenState<T>(
-  client: TaskClient,
+  client: Pick<TaskClient, "getEntry">,
   read: (state: StateView) => T,
   { isDenialAbsent = false, entries = new Map<string, Uint8Array | undefined>() } = {},
 ): Promise<T> {

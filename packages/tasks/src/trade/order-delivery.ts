@@ -32,6 +32,7 @@ import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { sealsForCertifier, suggestCertifier } from "../units/replacement-seals.ts";
 import { requireAssembled } from "./bills.ts";
 import {
   canAct,
@@ -151,7 +152,21 @@ async function checkShippable(
     );
   if (terms.requiresSeal && found.length === 0)
     throw await unmet("has no seal", "unit.seal.attach", terms.maker);
-  if (terms.activation !== "buyer" && found.some(({ record }) => record.status === "BOUND"))
+
+  const hasInactiveSeal = found.some(({ record }) => record.status === "BOUND");
+  if (!hasInactiveSeal) return;
+
+  const forCertifier = await sealsForCertifier(client, await client.require(units, unit), found);
+  if (forCertifier.length > 0) {
+    const problem = `${serial} has a replacement seal, which only a certifier can activate`;
+    if (terms.activation !== "buyer") {
+      throw new InputError(problem, "", "NOT_READY_TO_SHIP", { fix: suggestCertifier(unit) });
+    }
+    // The ledger lets this unit ship.
+    client.warn(`${problem}. Until then, the buyer cannot scan and receive it.`);
+  }
+
+  if (terms.activation !== "buyer")
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
 }
 

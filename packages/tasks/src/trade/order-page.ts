@@ -29,6 +29,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { counted, formatDeadline } from "../runtime/summary.ts";
 import { orderBonusNotes } from "./bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "./bills.ts";
+import { describeLateness } from "./late-orders.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "./order-advance.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
 import { describeTerms } from "./order-summary.ts";
@@ -56,6 +57,8 @@ export interface OrderPage {
     | undefined;
   /** Explains why an order that has ended did not pay the agreed amounts. */
   readonly payoutNotes: readonly string[];
+  /** Empty unless the order is late, and not yet overdue. */
+  readonly lateNotes: readonly string[];
   /** One sentence for each term. */
   readonly termNotes: readonly string[];
   /** A ruling that has not taken effect yet. */
@@ -123,6 +126,7 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     outcome,
     ...amounts,
     payoutNotes,
+    lateNotes: await describeLateness(client, order, upcoming),
     termNotes,
     ruling,
     proposal,

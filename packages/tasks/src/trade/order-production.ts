@@ -17,11 +17,14 @@ import type { Found } from "../records/names.ts";
 import { detailedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { sealsForCertifier } from "../units/replacement-seals.ts";
 
-type Reader = Pick<TaskClient, "get" | "require">;
+type Reader = Pick<TaskClient, "get" | "getEntry" | "require">;
 
 export interface SealedUnit extends Found<"unit", UnitDetails> {
   readonly seals: readonly UnitSeal[];
+  /** Those of its seals that only a certifier can activate. */
+  readonly forCertifier: readonly UnitSeal[];
 }
 
 export interface OrderProduction {
@@ -36,7 +39,7 @@ export interface OrderProduction {
 
 async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
   const [record, seals] = await Promise.all([client.require(detailedUnits, id), sealsOnUnits(client, [id])]);
-  return { id, record, seals };
+  return { id, record, seals, forCertifier: await sealsForCertifier(client, record, seals) };
 }
 
 export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promise<OrderProduction> {
@@ -62,7 +65,14 @@ export type ProductionStep = {
   | { readonly kind: "startJob" | "finishJob"; readonly job: Found<"job", Job> }
   | {
       /** `replace` is for units that failed a required inspection, and `unblock` for those with a bad seal. */
-      readonly kind: "assemble" | "inspect" | "replace" | "attachSeals" | "activateSeals" | "unblock";
+      readonly kind:
+        | "assemble"
+        | "inspect"
+        | "replace"
+        | "attachSeals"
+        | "activateSeals"
+        | "askCertifier"
+        | "unblock";
       readonly units: readonly SealedUnit[];
     }
   | { readonly kind: "ship" | "deliver" | "receive" | "takeCustody" }
@@ -88,7 +98,9 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
   const isRejected = (it: SealedUnit) => requiresInspection && it.record.quality === "FAIL";
   const kept = units.filter((it) => !isRejected(it));
   const withSeal = (fits: (status: UnitSeal["record"]["status"]) => boolean) =>
-    kept.filter((it) => it.seals.some((seal) => fits(seal.record.status)));
+    kept.filter(({ seals, forCertifier }) =>
+      seals.some((seal) => fits(seal.record.status) && !forCertifier.includes(seal)),
+    );
   const steps = [
     { kind: "replace", by: maker, units: units.filter(isRejected) },
     { kind: "assemble", by: maker, units: incomplete },
@@ -112,6 +124,8 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
       by: terms[activation] ?? maker,
       units: activation === "buyer" ? [] : withSeal((it) => it === "BOUND"),
     },
+    // No certifier is a party to the order, so the maker must find one.
+    { kind: "askCertifier", by: maker, units: kept.filter((it) => it.forCertifier.length > 0) },
   ] as const;
   return steps.filter((it) => it.units.length > 0);
 }

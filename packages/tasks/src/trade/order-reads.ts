@@ -1,8 +1,8 @@
-import { InputError, ignoreDenial } from "@touchmark/client";
+import { InputError, ignoreDenial, type Suggestion } from "@touchmark/client";
 import { describeProcessStep } from "@touchmark/client/files";
 import { stepStatusText } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { canTakeStep, finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
@@ -15,8 +15,10 @@ import { goodsOfOrder, warningLines } from "../records/warnings.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
+import { suggestCertifier } from "../units/replacement-seals.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
-import { actionsOf, partyIn, type SuggestedStep, statusNote, suggestedStep } from "./order-checks.ts";
+import { isLate } from "./late-orders.ts";
+import { actionsOf, partyIn, statusNote, suggestedStep } from "./order-checks.ts";
 import { type OrderPage, readOrderPage } from "./order-page.ts";
 import { type ProductionStep, productionSteps, readOrderProduction } from "./order-production.ts";
 import { describeDueDate, describeGoods, paidOutLines, payoutLines } from "./order-summary.ts";
@@ -49,7 +51,9 @@ const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
 };
 
 /** An order also settles after a default, and becomes overdue if its buyer does not confirm receipt. */
-export function orderBadge({ status, shippedAt, received, dispute, purchase, terms }: Order): Badge {
+export function orderBadge(order: Order): Badge {
+  const { status, shippedAt, received, dispute, purchase, terms } = order;
+  if (isLate(order, Nanos.of(BigInt(Date.now()) * MILLISECOND))) return ["Late", "warning"];
   if (status === "OVERDUE" && shippedAt !== undefined) return ["Receipt not confirmed", "warning"];
   if (status === "SETTLED" && shippedAt === undefined) return ["Ended without shipping", "neutral"];
   if (status === "SETTLED" && received.length === terms.quantity && dispute === undefined)
@@ -101,7 +105,10 @@ async function moneySections(
 }
 
 /** A-19: who can act, until when, and what happens otherwise. */
-async function stepSections(client: TaskClient, { nextSteps }: OrderPage): Promise<readonly Summary[]> {
+async function stepSections(
+  client: TaskClient,
+  { nextSteps, lateNotes }: OrderPage,
+): Promise<readonly Summary[]> {
   if (nextSteps === undefined) return [];
   const { steps, until, otherwiseText } = nextSteps;
   const notes = await Promise.all(
@@ -112,6 +119,7 @@ async function stepSections(client: TaskClient, { nextSteps }: OrderPage): Promi
     ),
   );
   return [
+    ...(lateNotes.length > 0 ? [{ title: "This order is late", lines: [], notes: lateNotes }] : []),
     { title: `Until ${formatDeadline(until)}`, lines: [], notes },
     { title: "If nobody acts by then", lines: [], notes: [otherwiseText] },
   ];
@@ -203,18 +211,23 @@ const UNIT_TASKS: Partial<Readonly<Record<ProductionStep["kind"], string>>> = {
   activateSeals: "unit.seal.activate",
 };
 
+/** `by` is absent if the suggestion itself says who runs the task. */
+type NextTask = readonly [suggestion: Suggestion, by?: Id<"acct">];
+
 /** The order's record does not show the work that its units still need before shipping. */
-async function nextTask(
-  client: TaskClient,
-  id: Id<"ordr">,
-  order: Order,
-): Promise<SuggestedStep | undefined> {
+async function nextTask(client: TaskClient, id: Id<"ordr">, order: Order): Promise<NextTask | undefined> {
   const made = order.status === "READY" && (await readOrderProduction(client, id).catch(ignoreDenial));
-  for (const { kind, by, isOptional } of made ? productionSteps(made) : []) {
-    const task = UNIT_TASKS[kind];
-    if (task !== undefined && !isOptional) return { by, task };
+  const forOrder = (task: string) => suggest(task, idToText("ordr", id));
+
+  for (const step of made ? productionSteps(made) : []) {
+    if (step.kind === "askCertifier") return [suggestCertifier(must(step.units[0], "a unit").id)];
+
+    const task = UNIT_TASKS[step.kind];
+    if (task !== undefined && !step.isOptional) return [forOrder(task), step.by];
   }
-  return await suggestedStep(client, order);
+
+  const step = await suggestedStep(client, order);
+  return step && [forOrder(step.task), step.by];
 }
 
 export interface ShownOrder extends OrderPage {
@@ -225,7 +238,7 @@ export interface ShownOrder extends OrderPage {
   readonly warnings?: readonly string[];
   readonly sections?: readonly Summary[];
   readonly canDispute?: boolean;
-  readonly next?: SuggestedStep | undefined;
+  readonly next?: NextTask | undefined;
   /** Only for an order that was disputed. */
   readonly timeline?: Timeline | undefined;
 }
@@ -249,7 +262,8 @@ export const showOrder = read({
       nextTask(client, id, page.order),
     ]);
     // The maker's inbox names the step that must come first.
-    const isPremature = next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
+    const isPremature =
+      next?.[0].task === "order.ship" && process.rows?.some((it) => it.status === "missing");
     const me = await readerOf(client);
     return {
       ...page,
@@ -310,9 +324,7 @@ export const showOrder = read({
         .reference("Advance", "advn", (it) => it.advance?.id)
         .note((it) => it.advance?.description)
         .only(...NOT_WEB),
-      next: out
-        .step("Next", ({ id, next }) => next && [suggest(next.task, idToText("ordr", id)), next.by])
-        .only(...NOT_WEB),
+      next: out.step("Next", (it) => it.next).only(...NOT_WEB),
       dispute: out
         .step("To dispute", ({ id, canDispute }) =>
           canDispute ? [suggest("dispute.create.order", idToText("ordr", id))] : undefined,

@@ -114,7 +114,8 @@ export async function describeTerms(
       : "The price includes VAT.",
     inspector !== undefined &&
       `The terms ask ${await name(inspector)} to inspect the units.${terms.requiresInspection ? " Each one must pass before shipping." : ""}`,
-    terms.requiresSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,
+    terms.requiresSeal &&
+      `Each unit gets a seal, which the ${terms.activation} activates. Replacing an activated seal needs a certifier, unless the maker owns the design and every parent design that earns a royalty.`,
     await certified("The material", terms.lotStandards),
     await certified("Each unit", terms.unitStandards),
     carrier !== undefined && `The terms ask ${await name(carrier)} to transport the units.`,

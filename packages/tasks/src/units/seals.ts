@@ -9,7 +9,7 @@ import {
   TransactionError,
 } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { orders, publicSeals, replacementNeedsCertifier, sealSlots, units } from "@touchmark/state";
+import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
@@ -17,9 +17,9 @@ import { task } from "../reads/task.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { withProvenState } from "../runtime/proven-state.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
+import { needsCertifier } from "./replacement-seals.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;
@@ -91,14 +91,7 @@ async function blankSeals(client: TaskClient, chips: readonly SealChip[], count:
 
 async function activatorOf(client: TaskClient, id: Id<"unit">, slot: string) {
   const unit = await client.require(units, id);
-  const needsCertifier = await withProvenState(
-    client,
-    (state) => replacementNeedsCertifier(state, unit, slot),
-    {
-      isDenialAbsent: true,
-    },
-  );
-  if (needsCertifier) return "certifier";
+  if (await needsCertifier(client, unit, slot)) return "certifier";
 
   const { order, royalty } = unit;
   // A sold unit's order has ended, and its owner may not be allowed to read it.

@@ -76,7 +76,7 @@ async function movementOf(client: TaskClient, { lot, into }: Readonly<Record<str
   return `from ${(await recordTitle(client, lot)) ?? shortIdText(lot)} into ${shortIdText(`${into}`)}`;
 }
 
-async function eventTitle(client: TaskClient, event: Named, of: string): Promise<string | false> {
+async function eventTitle(client: TaskClient, event: Named, of: string | undefined): Promise<string | false> {
   for (const domain of Object.values(DOMAINS)) {
     const title = await domain.eventTitle?.(client, event, of);
     if (title !== undefined) return title;
@@ -87,7 +87,7 @@ async function eventTitle(client: TaskClient, event: Named, of: string): Promise
 }
 
 /** For example "Unit offered" and "to mia". Undefined if the history of `of` has another event that says the same. */
-export async function describeEvent(client: TaskClient, event: Named, of: string) {
+export async function describeEvent(client: TaskClient, event: Named, of: string | undefined) {
   const title = await eventTitle(client, event, of);
   if (title === false) return undefined;
   const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, event));

@@ -27,7 +27,7 @@ export interface RecordView {
   readonly aside?: ComponentChildren;
   readonly afterHistory?: ComponentChildren;
   readonly bottom?: ComponentChildren;
-  /** A proven history. Outside the explorer, it replaces the events that the node reports. */
+  /** Outside the explorer, it replaces the record's own events. */
   readonly history?: ComponentChildren;
   /** Replaces the page outside the explorer. It receives the columns with `main`, `aside` and the facts. */
   readonly frame?: ((columns: VNode) => VNode) | undefined;

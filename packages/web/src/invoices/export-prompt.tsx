@@ -7,13 +7,10 @@ import { useClient } from "../account/account.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
 import { Button } from "../ui/button.tsx";
 import { download } from "../ui/download.ts";
-import { DropZone } from "../ui/forms/drop-zone.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { useSubmit } from "../ui/forms/use-submit.ts";
 import { ErrorNotice } from "../ui/states.tsx";
-
-/** More than the parser accepts, so a file that is cut here is still rejected. */
-const FILE_BYTES_MAX = 8_388_608;
+import { PartiesFileField, readPartiesText } from "./parties-file.tsx";
 
 interface ExportProps {
   readonly read: (client: TaskClient) => Promise<Charge>;
@@ -41,7 +38,7 @@ export function ExportPrompt({ read }: ExportProps) {
   const save = async () => {
     if (file === undefined)
       throw new InputError("no parties file is chosen", "Choose one, or fill in the template first.");
-    const parties = parseParties(file.name, await file.slice(0, FILE_BYTES_MAX).text());
+    const parties = parseParties(file.name, await readPartiesText(file));
     const charge = await read(client);
     download(`${charge.id}.xml`, ublInvoice(charge, parties, number.trim() || undefined));
   };
@@ -57,13 +54,7 @@ export function ExportPrompt({ read }: ExportProps) {
         The file follows EN 16931 (UBL). The ledger has no addresses or VAT details, so they come from your
         parties file. Ledger amounts count as including VAT.
       </p>
-      <DropZone
-        compact
-        label="Parties file"
-        title={file?.name ?? "Choose your parties file"}
-        hint="It stays in this browser."
-        onFiles={([first]) => setFile(first)}
-      />
+      <PartiesFileField file={file} onChange={setFile} />
       <div>
         <Button small onClick={template.submit}>
           Get a template

@@ -1,4 +1,5 @@
-import { idToText } from "@touchmark/core";
+import { listBatchHistory } from "@touchmark/api";
+import { type Id, idToText, toId } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
 import { useState } from "preact/hooks";
@@ -15,6 +16,7 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "../units/labels.tsx";
+import { History, type MergedHistory } from "../views/history.tsx";
 import { BatchStatus, LotStatus } from "./lot-status.tsx";
 
 const BATCH_TASKS = [
@@ -41,6 +43,20 @@ function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.s
 function RecallButton({ lot }: { readonly lot: string }) {
   const { route } = useLocation();
   return <TaskButton task={recallAffected} fixed={{ goods: lot }} onDone={() => route(`/trace/${lot}`)} />;
+}
+
+function batchHistory(owner: Id<"acct">, lot: Id<"lot">): MergedHistory {
+  return {
+    async read({ api }, query) {
+      const page = await api.call(listBatchHistory, { owner, lot, ...query });
+      const note = page.hasAllLots
+        ? "It covers all lots of the batch."
+        : "It covers only this lot, because the batch has too many.";
+      return { ...page, note };
+    },
+    recordOf: (event) =>
+      "lot" in event && event.lot instanceof Uint8Array ? idToText("lot", toId("lot", event.lot)) : undefined,
+  };
 }
 
 export const describe: Describe<"lot"> = async (client, id, me) => {
@@ -78,6 +94,10 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     hiddenTasks: isMine ? [createRecall] : [],
     hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
+    // The history must cover the same lots as the totals beside it.
+    history: stock && page.totals && (
+      <History id={idToText("lot", id)} merged={batchHistory(stock.owner, id)} />
+    ),
     facts: [
       ...factsOf(tasks.showLot.outputs, page, ["status"]),
       ["Inspection", batch && <QualityBadge status={batch.verdict} />],

@@ -5,6 +5,7 @@ import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tas
 import { assembleOrder, deliverOrder, receiveOrder, shipOrder } from "@touchmark/tasks/internal/trade";
 import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
 import { TaskButton } from "../tasks/task-controls.tsx";
+import { PassportLink } from "../units/labels.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
 import { JobActions } from "./job-actions.tsx";
@@ -46,6 +47,15 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
       return <AttachSeals variant={variant} units={step.units} />;
     case "activateSeals":
       return <ActivateSeals units={step.units} />;
+    case "askCertifier":
+      // A certifier cannot open the order, so it needs these links.
+      return (
+        <div class="row">
+          {step.units.map(({ id, record }) => (
+            <PassportLink key={record.serial} unit={id} serial={record.serial} />
+          ))}
+        </div>
+      );
     case "ship":
       return (
         <TaskButton

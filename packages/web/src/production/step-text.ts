@@ -63,6 +63,11 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
         task: `activate the seals of ${units}`,
         help: "Scan each chip to confirm that it is on the right unit.",
       };
+    case "askCertifier":
+      return {
+        task: `ask a certifier to activate the new seals of ${units}`,
+        help: "They replace activated seals, so an independent certifier must examine the units and scan their chips.",
+      };
     case "ship":
       return {
         task: "ship the order",

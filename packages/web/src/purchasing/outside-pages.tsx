@@ -6,13 +6,13 @@ import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { factsOf, outputView } from "../reads/read-view.tsx";
-import { DocumentButton } from "../records/document-button.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
+import { AddressedDocument } from "./addressed-document.tsx";
 import { ReceiveButton } from "./lists.tsx";
 
 const { listPartners, showShipment } = purchasing;
@@ -39,9 +39,9 @@ function Despatch({ reference }: { readonly reference: string }) {
       actions={
         <>
           {isOutside && <ReceiveButton href={receive} isReturn={outside.subcontract === undefined} />}
-          <DocumentButton
+          <AddressedDocument
             title="Delivery note"
-            read={(it, client) => it.deliveryNoteDocument(client, reference)}
+            read={(it, client, parties) => it.deliveryNoteDocument(client, reference, parties)}
           />
           {isOutside && <TaskButton task={purchasing.reverseShipment} fixed={{ shipment: reference }} />}
         </>

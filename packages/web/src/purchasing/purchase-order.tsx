@@ -5,8 +5,8 @@ import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-button.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";
-import { DocumentButton } from "../records/document-button.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { AddressedDocument } from "./addressed-document.tsx";
 import { ReceiveButton, ShipmentList } from "./lists.tsx";
 
 type Page = Awaited<ReturnType<typeof purchasing.showPurchase>>;
@@ -33,6 +33,7 @@ function Lines({ id, page }: { readonly id: Id<"pord">; readonly page: Page }) {
     <>
       {outputView(purchasing.showPurchase, shown, "proposal")}
       {outputView(purchasing.showPurchase, shown, "lines", showPrices)}
+      {outputView(purchasing.showPurchase, shown, "returns")}
     </>
   );
 }
@@ -47,7 +48,10 @@ export const describe: Describe<"pord"> = async (client, id, me) => {
     actions: (
       <>
         {isExpected && <ReceiveButton href={`/receive?order=${idToText("pord", id)}`} />}
-        <DocumentButton title="Printable order" read={(it, reader) => it.purchaseOrderDocument(reader, id)} />
+        <AddressedDocument
+          title="Printable order"
+          read={(it, reader, parties) => it.purchaseOrderDocument(reader, id, parties)}
+        />
       </>
     ),
     top: <Lines id={id} page={page} />,

@@ -4,8 +4,8 @@ import { receiveShipment, showShipment } from "@touchmark/tasks/purchasing";
 import type { Describe } from "../declarations/record-view.ts";
 import { ExportPrompt } from "../invoices/export-prompt.tsx";
 import { recordView } from "../reads/read-view.tsx";
-import { DocumentButton } from "../records/document-button.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
+import { AddressedDocument } from "./addressed-document.tsx";
 import { ReceiveButton, shipmentHref } from "./lists.tsx";
 import { readShipmentView } from "./shipment-view.ts";
 
@@ -19,7 +19,10 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
     actions: (
       <>
         {isIncoming && <ReceiveButton href={`${shipmentHref(id)}/receive`} />}
-        <DocumentButton title="Packing slip" read={(it, reader) => it.shipmentPackingSlip(reader, id)} />
+        <AddressedDocument
+          title="Packing slip"
+          read={(it, reader, parties) => it.shipmentPackingSlip(reader, id, parties)}
+        />
         {view.isCharged && <ExportPrompt read={(signer) => readReceiptCharge(signer, id)} />}
         {packing.pallets.length > 0 && <PrintLabels shipment={idToText("ship", id)} />}
       </>

@@ -2,8 +2,8 @@ import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { isOutstanding, listRecalledDeliveries } from "@touchmark/tasks/internal/purchasing";
 import { Read } from "../account/reads.tsx";
+import { AddressedDocument } from "../purchasing/addressed-document.tsx";
 import { outputView } from "../reads/read-view.tsx";
-import { DocumentButton } from "../records/document-button.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
 
 /** The list is read again when the recall has finished spreading. */
@@ -19,7 +19,10 @@ export function OutsideCustomers({
   readonly onUnlock: () => void;
 }) {
   const notices = (
-    <DocumentButton title="Recall notices" read={(it, client) => it.recallNotices(client, recall)} />
+    <AddressedDocument
+      title="Recall notices"
+      read={(it, client, parties) => it.recallNotices(client, recall, parties)}
+    />
   );
   return (
     <Read

@@ -67,6 +67,15 @@ function Heading({ view: { order, can }, next }: { readonly view: OrderView; rea
   );
 }
 
+export function LateNotice({ view: { lateNotes } }: { readonly view: Pick<OrderView, "lateNotes"> }) {
+  if (lateNotes.length === 0) return null;
+  return (
+    <Notice tone="warning" title="This order is late">
+      {lateNotes.join(" ")}
+    </Notice>
+  );
+}
+
 export function NextStep({
   view,
   children,
@@ -79,10 +88,11 @@ export function NextStep({
   return (
     <>
       <Heading view={view} next={next} />
+      <LateNotice view={view} />
       {expected === undefined ? (
         <p class="muted small">
-          The order is due <Time value={order.terms.dueAt} />. If nobody acts by <Time value={next.until} />:{" "}
-          {next.otherwiseText}
+          The order {view.lateNotes.length > 0 ? "was" : "is"} due <Time value={order.terms.dueAt} />. If
+          nobody acts by <Time value={next.until} />: {next.otherwiseText}
         </p>
       ) : (
         <PendingOutcome view={view} next={next} expected={expected} />

@@ -1,5 +1,5 @@
 /** A record's events and related records. The node chooses them, so they only inform. */
-import { listHistory } from "@touchmark/api";
+import { type FeedEvent, listHistory } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, type IdKind, toJson } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
@@ -25,14 +25,42 @@ const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
 const RELATED_SHOWN = 5;
 
-export function History({ id }: { readonly id: string }) {
+interface PageQuery {
+  readonly after: string | undefined;
+  readonly limit: number;
+}
+
+/** The events of several records that people see as one. */
+export interface MergedHistory {
+  /** `note` says what the events cover. */
+  readonly read: (client: TaskClient, query: PageQuery) => Promise<HistoryPage & { readonly note: string }>;
+  /** The record to which a correction of the event applies. */
+  readonly recordOf: (event: FeedEvent["event"]) => string | undefined;
+}
+
+interface HistoryPage {
+  readonly items: readonly FeedEvent[];
+  readonly next: string | undefined;
+  readonly isComplete: boolean;
+}
+
+export function History({ id, merged }: { readonly id: string; readonly merged?: MergedHistory }) {
   const me = useMe();
   const [after, setAfter] = useState<string>();
   const read = async (client: TaskClient) => {
-    const page = await client.api.call(listHistory, { id, after, limit: PAGE_EVENTS });
+    const query = { after, limit: PAGE_EVENTS };
+    const page = merged
+      ? await merged.read(client, query)
+      : { ...(await client.api.call(listHistory, { id, ...query })), note: "" };
+
+    // Some events stand in for those of another record, which a merged history has as well.
+    const subject = merged ? undefined : id;
     const entries = page.items.map(async ({ cursor, event, time }) => {
-      const text = await cached(client, `event ${cursor} of ${id}`, () => describeEvent(client, event, id));
-      return text ? [{ time, cursor, kind: event.kind, ...text }] : [];
+      const text = await cached(client, `event ${cursor} of ${subject}`, () =>
+        describeEvent(client, event, subject),
+      );
+      const record = merged?.recordOf(event) ?? id;
+      return text ? [{ time, cursor, record, kind: event.kind, ...text }] : [];
     });
     return { ...page, entries: (await Promise.all(entries)).flat() };
   };
@@ -40,11 +68,11 @@ export function History({ id }: { readonly id: string }) {
   // A node need not have an index, and the rest of the page works without one.
   if (load.status === "failed") return <Card title="History" description="It is not available here now." />;
   if (load.status === "loading") return <Loading />;
-  const { entries, next, isComplete } = load.value;
+  const { entries, next, isComplete, note } = load.value;
   return (
-    <Card title="History" description="As the server reports it.">
+    <Card title="History" description={`As the server reports it. ${note}`.trim()}>
       <ol class="trail small">
-        {entries.map(({ title, details, time, cursor, kind }, at) => (
+        {entries.map(({ title, details, time, cursor, record, kind }, at) => (
           <li key={cursor} class="tone-neutral">
             <p>
               <strong>{title}</strong> <bdi>{details}</bdi>
@@ -53,7 +81,9 @@ export function History({ id }: { readonly id: string }) {
               <Time value={time} />
             </p>
             {/* A correction applies to the record, so only the newest event of a kind offers it. */}
-            {me && entries.findIndex((it) => it.kind === kind) === at && <Corrections id={id} kind={kind} />}
+            {me && entries.findIndex((it) => it.kind === kind) === at && (
+              <Corrections id={record} kind={kind} />
+            )}
           </li>
         ))}
       </ol>

@@ -1,32 +1,15 @@
 import { listHistory, Problem, searchRecords } from "@touchmark/api";
-import { bytesToHex, decode, encode, idFromText, isRejection, type Schema } from "@touchmark/core";
+import { idFromText, isRejection } from "@touchmark/core";
 import { isCustomNumber } from "@touchmark/state";
 import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readHistory } from "../../indexer/history.ts";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { searchCursor, searchLists } from "../../indexer/lists/search.ts";
 import { isCustom } from "../custom-kinds.ts";
+import { encryptedCursors } from "../encrypted-cursors.ts";
 import { toFeedEvent } from "../event-feed.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import type { Service } from "../service.ts";
-import { cursorCipher } from "../state-queries.ts";
-
-/** N-174: a cursor can describe a record or an event that the caller may not read. */
-function encryptedCursors<T>({ chain, salts }: Service, schema: Schema<T>) {
-  const { encrypt, decrypt } = cursorCipher(chain, salts);
-  return {
-    write: (cursor: T | undefined) =>
-      cursor === undefined ? undefined : encrypt(bytesToHex(encode(schema, cursor))),
-    read(text: string | undefined): T | undefined {
-      if (text === undefined) return undefined;
-      const cursor = decode(schema, Buffer.from(decrypt(text), "hex"));
-      if (isRejection(cursor))
-        throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
-      return cursor;
-    },
-  };
-}
 
 export const SEARCH_ROUTES: readonly Route[] = [
   route(searchRecords, async (service, { query, viewer }) => {

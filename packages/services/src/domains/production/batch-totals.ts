@@ -111,9 +111,19 @@ async function readFlows(
   const isInternalMerge = (it: Row) =>
     it["kind"] === "merged" && lots.has(textIn(it, "source")) && lots.has(textIn(it, "target"));
   return {
+    lots: [...lots],
     source: flows.source.filter((it) => !isInternalMerge(it)),
     target: flows.target.filter((it) => !isInternalMerge(it)),
   };
+}
+
+/** The batch's lots, including those that are used up or sold, and their movements. Undefined at a limit. */
+export async function findBatchFlows(reader: Reader, company: Id<"acct">, lot: Id<"lot">) {
+  const [batch] = await findBatches(reader, company, [lot]);
+  if (!batch?.isComplete) return undefined;
+
+  const entries = batch.entries.map((it) => idToText("lot", it));
+  return await readFlows(reader, company, batch.key, entries);
 }
 
 /** Undefined unless they cover the whole batch. */
@@ -122,10 +132,7 @@ export async function findBatchTotals(
   company: Id<"acct">,
   lot: Id<"lot">,
 ): Promise<BatchTotals | undefined> {
-  const [batch] = await findBatches(reader, company, [lot]);
-  if (!batch?.isComplete) return undefined;
-  const entries = batch.entries.map((it) => idToText("lot", it));
-  const flows = await readFlows(reader, company, batch.key, entries);
+  const flows = await findBatchFlows(reader, company, lot);
   if (flows === undefined) return undefined;
   const movements = (["source", "target"] as const).flatMap((side) =>
     flows[side].map((row) => ({

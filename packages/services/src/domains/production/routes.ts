@@ -1,6 +1,7 @@
 import {
   getBatchTotals,
   getTrace,
+  listBatchHistory,
   listLotReceipts,
   listStock,
   listStockBatches,
@@ -8,10 +9,15 @@ import {
 } from "@touchmark/api";
 import { idFromText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
+import { isCustom } from "../../api/custom-kinds.ts";
+import { encryptedCursors } from "../../api/encrypted-cursors.ts";
+import { toFeedEvent } from "../../api/event-feed.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { eventRange } from "../../indexer/event-range.ts";
+import { eventPosition, readMergedHistory } from "../../indexer/history.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { findHistorySources } from "./batch-history.ts";
 import { findBatches } from "./batch-lots.ts";
 import { findBatchTotals } from "./batch-totals.ts";
 import { findReceipts } from "./receipts.ts";
@@ -50,6 +56,24 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
     const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
     return { totals: service.chain.first <= 1 ? await findBatchTotals(reader, owner, lot) : undefined };
+  }),
+  route(listBatchHistory, async (service, { query: { owner, lot, after, limit }, viewer }) => {
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    const { chain } = service;
+    const cursors = encryptedCursors(service, eventPosition);
+    const range = { after: cursors.read(after), limit };
+
+    const sql = await currentIndex(service);
+    const { sources, hasAllLots } = await findHistorySources({ sql, state: chain.view, viewer }, owner, lot);
+    const { items, next } = await readMergedHistory(sql, chain, viewer, sources, range);
+
+    return {
+      // N-475: a client need not have the chain's custom modules.
+      items: items.filter((it) => !isCustom(it.event)).map(toFeedEvent),
+      next: cursors.write(next),
+      isComplete: chain.first <= 1,
+      hasAllLots,
+    };
   }),
   route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));

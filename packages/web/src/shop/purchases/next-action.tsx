@@ -212,6 +212,9 @@ function BuyerStage(props: OpenProps) {
         Your payment is on hold. You get it back if the order is not accepted by {deadline}.
       </Stage>
     );
+  if (shippedAt === undefined && view.lateNotes.length > 0) {
+    return <Stage title={<>{maker} has not shipped your order yet</>}>Your payment is still on hold.</Stage>;
+  }
   if (shippedAt === undefined)
     return (
       <Stage

@@ -27,6 +27,7 @@ import { DocumentButton } from "../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../records/links.tsx";
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
+import { LateNotice } from "../../trade/order-next-step.tsx";
 import { OrderWarnings } from "../../trade/order-outcome.tsx";
 import { OrderProcess } from "../../trade/order-process.tsx";
 import { PendingProposal } from "../../trade/order-proposals.tsx";
@@ -183,7 +184,9 @@ function Address({ view, reading }: ViewProps & { readonly reading: AddressReadi
 
 function Shipment({ view, delivery: { address, tracking } }: ViewProps & { readonly delivery: Delivery }) {
   const { terms, purchase, shippedAt, deliveredAt, until } = view.order;
-  const isAwaited = until !== undefined && deliveredAt === undefined && view.expected === undefined;
+  const isUnderWay = until !== undefined && deliveredAt === undefined && view.expected === undefined;
+  // An order that is late has no date of arrival until it ships.
+  const isAwaited = isUnderWay && view.lateNotes.length === 0;
   return (
     <Details
       items={[
@@ -240,6 +243,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
         <div class="stack">
           <Card>
             <OrderSteps isShop view={view} />
+            <LateNotice view={view} />
             <NextAction view={view} delivery={delivery} />
           </Card>
           <PendingProposal view={view} />
