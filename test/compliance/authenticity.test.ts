@@ -192,7 +192,7 @@ test("N-378 a unit is unverified on a later ledger version, and an older proof c
   expect((await verifyAuthenticity(withVersion(LEDGER_VERSION), { unit })).result).toBe("genuine");
   expect(await verifyAuthenticity(withVersion(LEDGER_VERSION + 1), { unit })).toMatchObject({
     result: "unverified",
-    reasons: [{ message: expect.stringContaining("too old") }],
+    reasons: [{ message: expect.stringContaining("too old"), isClientOutdated: true }],
   });
   for (const [source, code] of [
     [withVersion(LEDGER_VERSION + 1), "CLIENT_OUTDATED"],
