@@ -49,7 +49,7 @@ export function historyRows(event: Named, ids: readonly NamedId[], at: EventPosi
     }));
 }
 
-export interface HistoryRange {
+interface HistoryRange {
   readonly after: EventPosition | undefined;
   readonly limit: number;
 }

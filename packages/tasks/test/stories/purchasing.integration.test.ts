@@ -120,10 +120,10 @@ taskStories("purchasing", {
       /8\.40 EUR per kg \+ 19% VAT +840\.00 EUR.*0\.50 EUR \+ 19% VAT.*1\.00 EUR \+ 7% VAT/s,
     );
     expect(page).toMatch(totals);
-    await run("shipment packing-slip PO1 --out order.pdf");
+    await run(`shipment packing-slip PO1 --parties ${scratchFile("parties.yaml", PARTIES)} --out order.pdf`);
     const printed = pdfText(readFileSync("order.pdf"));
     expect(printed).toMatch(
-      /Purchase order.*PO1.*Acme Metals Dock Road 4.*BRASS.*100 ?kg.*8\.40 EUR per kg 840\.00 EUR \+ 19% VAT/,
+      /Purchase order.*PO1.*Acme Metals Werkstraße 12 Dock Road 4.*BRASS.*100 ?kg.*8\.40 EUR per kg 840\.00 EUR \+ 19% VAT/,
     );
     expect(printed).toMatch(totals);
 

@@ -54,8 +54,8 @@ function batchHistory(owner: Id<"acct">, lot: Id<"lot">): MergedHistory {
         : "It covers only this lot, because the batch has too many.";
       return { ...page, note };
     },
-    recordOf: (event) =>
-      "lot" in event && event.lot instanceof Uint8Array ? idToText("lot", toId("lot", event.lot)) : undefined,
+    recordOf: ({ lot: named }: Readonly<Record<string, unknown>>) =>
+      named instanceof Uint8Array ? idToText("lot", toId("lot", named)) : undefined,
   };
 }
 
