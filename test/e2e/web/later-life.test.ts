@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { equipMaker, handOverLot, makeStock, publishProduct } from "@touchmark/devnet";
@@ -16,7 +17,7 @@ import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 const devnet = await webDevnet();
 const { actors } = devnet;
 
-const PARTIES = new URL("../../../examples/integrations/invoices/parties.yaml", import.meta.url);
+const PARTIES = join(import.meta.dirname, "../../../examples/integrations/invoices/parties.yaml");
 
 /** A unit that max has made from a design by ben. */
 async function newUnit() {

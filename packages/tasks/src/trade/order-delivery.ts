@@ -17,6 +17,7 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
+import { sealsForCertifier, suggestCertifier } from "../chips/replacement-seals.ts";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { acknowledgementFor, acknowledgeWarningsField, despiteWarningsField } from "../fields/warnings.ts";
@@ -32,7 +33,6 @@ import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { sealsForCertifier, suggestCertifier } from "../units/replacement-seals.ts";
 import { requireAssembled } from "./bills.ts";
 import {
   canAct,

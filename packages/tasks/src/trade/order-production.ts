@@ -12,12 +12,12 @@ import {
   type Version,
   viewOf,
 } from "@touchmark/state";
+import { sealsForCertifier } from "../chips/replacement-seals.ts";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import type { Found } from "../records/names.ts";
 import { detailedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { sealsForCertifier } from "../units/replacement-seals.ts";
 
 type Reader = Pick<TaskClient, "get" | "getEntry" | "require">;
 

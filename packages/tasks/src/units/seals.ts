@@ -10,6 +10,7 @@ import {
 } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
+import { needsCertifier } from "../chips/replacement-seals.ts";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
@@ -19,7 +20,6 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
-import { needsCertifier } from "./replacement-seals.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;

@@ -53,7 +53,7 @@ export function History({ id, merged }: { readonly id: string; readonly merged?:
       ? await merged.read(client, query)
       : { ...(await client.api.call(listHistory, { id, ...query })), note: "" };
 
-    // Some events stand in for those of another record, which a merged history has as well.
+    // One record shows some events in place of those of another record. A merged history has both.
     const subject = merged ? undefined : id;
     const entries = page.items.map(async ({ cursor, event, time }) => {
       const text = await cached(client, `event ${cursor} of ${subject}`, () =>

@@ -2,10 +2,10 @@
 import type { Suggestion } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { replacementNeedsCertifier, type StateView } from "@touchmark/state";
-import type { UnitSeal } from "../chips/seal-scans.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
+import type { UnitSeal } from "./seal-scans.ts";
 
 type Reader = Pick<TaskClient, "getEntry">;
 type SealedRecord = Parameters<typeof replacementNeedsCertifier>[1];
