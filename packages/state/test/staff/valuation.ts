@@ -3,8 +3,9 @@
  * or the cost that an operation declares.
  */
 import { type Id, must } from "@touchmark/core";
-import { balances, holds, isSameId } from "@touchmark/engine";
+import { balances, holds, includesId, isSameId } from "@touchmark/engine";
 import { type PurchaseOrder, purchaseOrders } from "../../src/modules/purchasing/records.ts";
+import { deferredTotal, dividePayment } from "../../src/modules/trade/orders/terms.ts";
 import { type BillLine, bills } from "../../src/records/bills.ts";
 import { advances, invoices, receivables } from "../../src/records/finance.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
@@ -48,7 +49,8 @@ export class Valuation {
   }
 
   value(): Value {
-    const cash = this.money() - this.debts() - this.purchases("ledger") + this.escrowPurchases();
+    const cash =
+      this.money() - this.debts() - this.purchases("ledger") + this.escrowPurchases() + this.amendments();
     const exchanged = this.promisedGoods() + this.boughtGoods();
 
     return {
@@ -112,36 +114,50 @@ export class Valuation {
     return all.filter((it) => it.status === "CONFIRMED");
   }
 
-  /** An open order on payment terms is a debt. What the company had ordered is worth its agreed price. */
+  /** An open order on payment terms is a debt. A sound delivery is worth its agreed price. */
   private escrowPurchases(): number {
     const own = this.ledger.store.all(orders).filter(([, it]) => this.isCompany(it.terms.buyer));
     const open = own.filter(([, it]) => !isOrderEnded(it));
 
-    const received = sum(this.fulfilledOrders(), ({ before, after, count }) => {
+    const received = sum(this.fulfilledOrders(), ({ before, after, paidFor }) => {
+      const count = Math.min(paidFor, soundDeliveries(before, after));
       const { quantity, inspectionFee } = before.terms;
       const escrow = before.escrow && this.agreed.view.get(holds, before.escrow)?.left;
-      const price = (escrow ?? 0) - inspectionFee + deferredPrice(before);
-      return (price * count) / quantity + after.inspectionEarned;
+      const price = (escrow ?? 0) - inspectionFee + deferredTotal(before.terms);
+      return (price / quantity - penaltyPerUnit(after)) * count + after.inspectionEarned;
     });
-    return received - sum(open, ([, it]) => deferredPrice(it));
+    return received - sum(open, ([, it]) => deferredTotal(it.terms));
+  }
+
+  /** Nobody fulfils an order while the timers run, so an amendment is valued as if the order will be fulfilled. */
+  private amendments(): number {
+    return sum(this.agreed.store.all(orders), ([id, { terms: before }]) => {
+      const order = must(this.ledger.view.get(orders, id), "the order");
+      const { buyer, maker, quantity, unitPrice } = order.terms;
+      if (isOrderEnded(order)) return 0;
+
+      // The buyer's balance already shows the change of the escrow.
+      if (this.isCompany(buyer)) return (quantity - before.quantity) * before.unitPrice;
+      return this.isCompany(maker) ? (unitPrice - before.unitPrice) * quantity : 0;
+    });
   }
 
   /** `escrowPurchases` has valued these units already. */
   private boughtGoods(): number {
-    return sum(
-      this.fulfilledOrders(),
-      ({ before, count }) => count * this.worthWithParts(before.terms.version),
-    );
+    return sum(this.fulfilledOrders(), ({ before, after, paidFor }) => {
+      const count = Math.min(paidFor, arrivedUnits(after));
+      return count * this.worthWithParts(before.terms.version);
+    });
   }
 
   /** The company's escrow orders that were open before the staff action and have ended, with the units paid for. */
-  private fulfilledOrders(): readonly { before: Order; after: Order; count: number }[] {
+  private fulfilledOrders(): readonly { before: Order; after: Order; paidFor: number }[] {
     return this.agreed.store.all(orders).flatMap(([id, before]) => {
       const outcome = this.ledger.view.get(orderOutcomes, id);
       if (!this.isCompany(before.terms.buyer) || isOrderEnded(before) || outcome === undefined) return [];
 
       const after = must(this.ledger.view.get(orders, id), "the order");
-      return [{ before, after, count: outcome.kind === "settled" ? outcome.units : 0 }];
+      return [{ before, after, paidFor: outcome.kind === "settled" ? outcome.units : 0 }];
     });
   }
 
@@ -215,6 +231,19 @@ export class Valuation {
   }
 }
 
-function deferredPrice({ terms }: Order): number {
-  return terms.paymentTerms === undefined ? 0 : terms.unitPrice * terms.quantity;
+/** A ruling decides which units are sound. Without one, they are the units that arrived and were not disputed. */
+function soundDeliveries(before: Order, after: Order): number {
+  if (after.ruling !== undefined) return after.units.length - after.ruling.ruling.voidUnits.length;
+  return before.dispute === undefined ? arrivedUnits(after) : 0;
+}
+
+function arrivedUnits({ units: made, received, tendered }: Order): number {
+  const arrived = [...received, ...tendered.map((it) => it.unit)];
+  return made.filter((it) => includesId(arrived, it)).length;
+}
+
+/** A late unit is worth less by the agreed penalty. */
+function penaltyPerUnit({ terms, tendered }: Order): number {
+  const times = tendered.map((it) => it.at);
+  return dividePayment(terms, times, { buyerBps: 0 }).penalty / Math.max(1, times.length);
 }
