@@ -12,7 +12,7 @@ test.each([
   ["Python", "PO2001"],
   ["Java", "PO3001"],
 ])("an unedited generated %s client goes from a part to a received shipment", async (language, order) => {
-  const devnet = await inProcessDevnet();
+  const devnet = await inProcessDevnet("companies");
   onTestFinished(() => devnet.stop());
   const { directory, shell } = await startQuickStart(devnet);
   symlinkSync(join(import.meta.dirname, "../../../examples"), join(directory, "examples"));

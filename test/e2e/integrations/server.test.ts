@@ -280,8 +280,10 @@ test("repeating `integrations init` renews the same account, and keeps its bound
 });
 
 test("the quick start's curl calls and typed Python client go from a part to a received shipment, and repeating them pays once", async () => {
-  const { directory, shell } = await startQuickStart(devnet);
-  const balance = async () => (await devnet.json<{ free: number }>("pay balance --as max")).free;
+  const companies = await inProcessDevnet("companies");
+  onTestFinished(() => companies.stop());
+  const { directory, shell } = await startQuickStart(companies);
+  const balance = async () => (await companies.json<{ free: number }>("pay balance --as max")).free;
   const before = await balance();
   const calls = quickStartBlocks("curl").flatMap((it) => it.split(/^(?=curl)/m));
   const writes = calls.slice(0, -1);
