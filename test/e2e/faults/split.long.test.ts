@@ -1,4 +1,7 @@
-import { getLedgerVersions, listValidators } from "@touchmark/api";
+import { listValidators } from "@touchmark/api";
+import { LightClient, trustGenesis } from "@touchmark/client/light";
+import { must } from "@touchmark/core";
+import { SINGLETON_KEY, versions } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { CLI_SOURCE, NEXT_VERSION, type ReleaseName } from "./support/next-release.ts";
@@ -11,6 +14,8 @@ const TIMEOUT_MS = 1_200_000;
 const RESUME_WAIT_MS = 120_000;
 /** E-1: an activation ends its epoch this many blocks later. */
 const WINDOW = 4;
+/** One of the validators with the faulty program. */
+const LAST_READY = 3;
 
 afterEach(() => TestNetwork.stopAll());
 
@@ -35,7 +40,11 @@ async function splitAndRollBack(faultyRelease: ReleaseName) {
     return items.every((it) => it.record.recovery !== undefined);
   });
 
-  await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s --waive-delay`, chosen);
+  // The version starts only when the last validator is back, so the split cannot interrupt a vote's command.
+  await network.kill(LAST_READY, "SIGTERM");
+  await upgrade.vote(`activate-version ${NEXT_VERSION} --in 5s --waive-delay`, chosen);
+  network.startWith(LAST_READY, faulty);
+
   const finalHeight = await runbook.diagnose();
   await runbook.rollBackAndStart(finalHeight);
   return { network, runbook, finalHeight };
@@ -47,8 +56,11 @@ async function resumesBy(network: TestNetwork, deadline: number, height: number)
   return await hasResumed();
 }
 
+/** The read is proven, so it also shows that a client can follow the chain from its genesis through the split. */
 async function activationHeightOf(network: TestNetwork): Promise<number> {
-  return (await network.api(0).call(getLedgerVersions)).from;
+  const light = new LightClient(network.api(0), trustGenesis(network.genesis.json));
+  const { value } = await light.read(versions, SINGLETON_KEY);
+  return must(value, "the ledger's versions").from;
 }
 
 test("P-15 N-731 a split in the first block after an activation is undone without a snapshot", {

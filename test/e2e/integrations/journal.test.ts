@@ -1,10 +1,11 @@
-import { Api, ClientError, InputError, op } from "@touchmark/client";
+import { Api, ClientError, InputError, type Outcome, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, DAY, must } from "@touchmark/core";
 import { fund } from "@touchmark/devnet";
 import {
   ApiKeys,
   Background,
+  HttpError,
   openSharedDatabase,
   RequestStore,
   Requests,
@@ -169,6 +170,27 @@ test("a replica uploads the encrypted file that a stopped replica has registered
   const second = await replica({ prepare: (it) => storeFile(it, file).then(() => it) });
   expect(await second.pay("k", {})).toMatchObject({ status: "succeeded", transactions: { length: 1 } });
   expect(await shared.query("SELECT name FROM run_entries")).toEqual([]);
+});
+
+test("a request whose worker dies before it reports an outcome fails, and does not run again", async () => {
+  const { replica, paid } = await setUp(100);
+  const death = new HttpError(413, "TOO_COMPLEX", "The file needs too much memory.");
+  let attempts = 0;
+  const { pay } = await replica({
+    prepare(client) {
+      attempts++;
+      const onOutcome = async (outcome: Outcome) => {
+        if (outcome.kind === "ok") throw death;
+        await client.options.onOutcome?.(outcome);
+      };
+      return new TaskClient({ ...client.options, onOutcome });
+    },
+  });
+
+  const request = await pay("k", { a: 1, b: 2 });
+  expect(request).toMatchObject({ status: "failed", response: "TOO_COMPLEX", transactions: { length: 1 } });
+  expect(attempts).toBe(1);
+  expect(await paid()).toBe(1);
 });
 
 test("a node that understates or hides a cost cannot make a key exceed its limit", async () => {
