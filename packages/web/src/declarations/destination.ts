@@ -43,8 +43,10 @@ export interface Destination {
   /** The navigation shows it to anyone with one of these traits. Others find it in the footer. */
   readonly shownTo: readonly Trait[];
   readonly departments?: "all" | readonly (typeof DEPARTMENTS)[number][];
-  /** A factory's navigation omits it until a record of one of these entities mentions the factory. */
+  /** A factory's navigation has it under "More pages" until a record of one of these entities mentions the factory. */
   readonly usedWith?: readonly ListedEntity<unknown, unknown>[];
+  /** Only the records of `usedWith` count in which the factory has this role of the search index. */
+  readonly usedAs?: string;
   /** A visitor can open it. */
   readonly isPublic?: boolean;
   /** The footer shows it directly, instead of under "More". */

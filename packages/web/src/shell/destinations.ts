@@ -66,11 +66,15 @@ export function menuPages(): readonly Destination[] {
 }
 
 export function isShownTo(traits: readonly Trait[], destination: Destination): boolean {
-  const { href, menu, shownTo, departments = [], usedWith } = destination;
-  if (usedWith !== undefined && traits.includes("factory") && !traits.includes(`uses ${href}`)) return false;
+  const { href, menu, shownTo, departments = [] } = destination;
   if (traits.includes("department") && menu[0] !== "Account")
     return departments === "all" || departments.some((it) => traits.includes(`department ${it}`));
   return traits.includes(`party ${href}`) || shownTo.some((it) => traits.includes(it));
+}
+
+/** Whether the viewer is a factory that has no record for this page yet. */
+export function isUnusedBy(traits: readonly Trait[], { href, usedWith }: Destination): boolean {
+  return usedWith !== undefined && traits.includes("factory") && !traits.includes(`uses ${href}`);
 }
 
 /** The destination with the longest path that contains `path`. */
@@ -101,15 +105,18 @@ export function traitsOf(
   return traits;
 }
 
-/** The lists have no proofs. A node that omits a record only moves a link to the footer. */
+/** The lists have no proofs. A node that omits a record only moves a link. */
 export async function readTraits(client: TaskClient, me: Me | undefined): Promise<readonly Trait[]> {
   if (me === undefined) return [];
   const answers = new Map<string, Promise<boolean>>();
-  const holds = (entity: ListedEntity<unknown, unknown>) => {
-    const answer =
-      answers.get(entity.name) ??
-      client.api.list(entity, { of: me.idText, limit: 1 }).then((it) => it.items.length > 0);
-    answers.set(entity.name, answer);
+  const findOne = (entity: ListedEntity<unknown, unknown>, role: string | undefined) =>
+    role === undefined
+      ? client.api.list(entity, { of: me.idText, limit: 1 })
+      : client.api.search(entity, { party: me.id, roles: [role], limit: 1 });
+  const holds = (entity: ListedEntity<unknown, unknown>, role?: string) => {
+    const key = `${entity.name} ${role}`;
+    const answer = answers.get(key) ?? findOne(entity, role).then((it) => it.items.length > 0);
+    answers.set(key, answer);
     return answer;
   };
   const isOperator = async () => (await import("@touchmark/tasks/internal/overview")).isVoter(client);
@@ -117,8 +124,8 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
     ...allDeclared((it) => it.partyPages).map(
       ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
     ),
-    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [] }) =>
-      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity)] as const),
+    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [], usedAs }) =>
+      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity, usedAs)] as const),
     ),
     [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     [["operator"], me.isVerified && cached(client, "is operator", isOperator)],
