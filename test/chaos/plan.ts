@@ -189,7 +189,12 @@ class Planner {
 
     // Neither half is a quorum.
     const hasSplit = faults > 0 && seed % SEEDS_PER_SPLIT === 0;
-    const splitting = hasSplit ? random.shuffle(validators).slice(0, validators.length >> 1).toSorted() : [];
+    const splitting = hasSplit
+      ? random
+          .shuffle(validators)
+          .slice(0, validators.length >> 1)
+          .toSorted()
+      : [];
     return { version: 1, seed, validators, followers, channelValidators, spares, splitting, rounds };
   }
 

@@ -5,7 +5,7 @@ import type { Keyspace } from "@touchmark/state";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { Scene } from "../inbox-scene.ts";
 
-export interface DeadlineCase {
+interface DeadlineCase {
   readonly story: string;
   /** The text of the row before which the story stops. */
   readonly stopAt: string | undefined;

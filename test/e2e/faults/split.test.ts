@@ -9,7 +9,8 @@ test("P-15 N-538 N-731 after a payment splits four validators, the runbook resum
   const network = await TestNetwork.create({ hasFastPeriods: true, flags: ["--index-enabled", "false"] });
   const faulty = await bundleOf("splitsAtPayment", NODE_SOURCE, network.directory);
   const runbook = new SplitRunbook(network, network.main);
-  for (const node of network.validators) network.startWith(node, FAULTY.includes(node) ? { main: faulty } : {});
+  for (const node of network.validators)
+    network.startWith(node, FAULTY.includes(node) ? { main: faulty } : {});
   for (const node of network.validators) await network.healthy(node);
   await network.mint();
   await network.expectOneChain();
@@ -26,7 +27,10 @@ test("P-15 N-538 N-731 after a payment splits four validators, the runbook resum
 
   await runbook.rollBackAndStart(finalHeight);
   await runbook.expectResumed();
-  expect(await network.api(3).transaction(payment.txid)).toMatchObject({ status: "ok", height: finalHeight + 1 });
+  expect(await network.api(3).transaction(payment.txid)).toMatchObject({
+    status: "ok",
+    height: finalHeight + 1,
+  });
 
   await runbook.rotateKey();
   await network.kill(2, "SIGTERM");

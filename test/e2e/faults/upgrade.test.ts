@@ -25,54 +25,51 @@ test("L-18 L-1005 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under 
 
   const errors = (node: number) => (node === 2 ? ["OTHER_RULES"] : []);
 
-  await upgrade.run(
-    { clients: 1, pauseMs: LONG_PAUSE_MS, errors },
-    async (business) => {
-      await upgrade.install(archive, [0]);
-      expect(network.outputOf(0)).toMatch(/starting the migration.*completed the migration/s);
+  await upgrade.run({ clients: 1, pauseMs: LONG_PAUSE_MS, errors }, async (business) => {
+    await upgrade.install(archive, [0]);
+    expect(network.outputOf(0)).toMatch(/starting the migration.*completed the migration/s);
 
-      await upgrade.stop(1);
-      expect(await runAlone(1)).toBe(EXIT_SETUP);
-      expect(network.outputOf(1)).toContain("OTHER_RELEASE_REQUIRED");
-      upgrade.startUntilKilled(archive, 1, "migration");
-      expect(await network.exitCodeOf(1)).toBeNull();
-      expect(await network.runUntilExit(1)).toBe(EXIT_SETUP);
-      expect(network.outputOf(1)).toMatch(/STORE_TOO_NEW.*partly migrated/);
-      // Only the newer program knows this setting.
-      await upgrade.start(archive, 1, "--storage-later", "true");
-      expect(network.outputOf(1)).toMatch(/resuming the migration.*completed the migration/s);
+    await upgrade.stop(1);
+    expect(await runAlone(1)).toBe(EXIT_SETUP);
+    expect(network.outputOf(1)).toContain("OTHER_RELEASE_REQUIRED");
+    upgrade.startUntilKilled(archive, 1, "migration");
+    expect(await network.exitCodeOf(1)).toBeNull();
+    expect(await network.runUntilExit(1)).toBe(EXIT_SETUP);
+    expect(network.outputOf(1)).toMatch(/STORE_TOO_NEW.*partly migrated/);
+    // Only the newer program knows this setting.
+    await upgrade.start(archive, 1, "--storage-later", "true");
+    expect(network.outputOf(1)).toMatch(/resuming the migration.*completed the migration/s);
 
-      // Neither release has a quorum now, so every block needs both to agree.
-      await expect.poll(() => wireVersions(0)).toEqual([1, 1, 2]);
-      await expect.poll(() => wireVersions(2)).toEqual([1, 1, 1]);
-      await expect.poll(supported).toEqual([LEDGER_VERSION, LEDGER_VERSION, NEXT_VERSION, NEXT_VERSION]);
-      await expectRulesOf(LEDGER_VERSION, business, 0);
+    // Neither release has a quorum now, so every block needs both to agree.
+    await expect.poll(() => wireVersions(0)).toEqual([1, 1, 2]);
+    await expect.poll(() => wireVersions(2)).toEqual([1, 1, 1]);
+    await expect.poll(supported).toEqual([LEDGER_VERSION, LEDGER_VERSION, NEXT_VERSION, NEXT_VERSION]);
+    await expectRulesOf(LEDGER_VERSION, business, 0);
 
-      await upgrade.install(otherBuild, [2, 3]);
-      await expectNoActivationWithTwoBuilds();
-      await expectRulesOf(LEDGER_VERSION, business, 0);
+    await upgrade.install(otherBuild, [2, 3]);
+    await expectNoActivationWithTwoBuilds();
+    await expectRulesOf(LEDGER_VERSION, business, 0);
 
-      // The overdue version starts as soon as the last validator has the build that the vote has named.
-      await upgrade.install(archive, [2]);
-      await upgrade.stop(3);
-      upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
-      await upgrade.untilActive(NEXT_VERSION);
-      await upgrade.killAtEachStep(archive, 3, true);
-      await expectRulesOf(NEXT_VERSION, business, 0);
+    // The overdue version starts as soon as the last validator has the build that the vote has named.
+    await upgrade.install(archive, [2]);
+    await upgrade.stop(3);
+    upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
+    await upgrade.untilActive(NEXT_VERSION);
+    await upgrade.killAtEachStep(archive, 3, true);
+    await expectRulesOf(NEXT_VERSION, business, 0);
 
-      await upgrade.stop(2);
-      network.startWith(2, otherBuild);
-      expect(await network.exitCodeOf(2)).toBe(EXIT_HALTED);
-      expect(network.outputOf(2)).toContain("OTHER_RULES");
-      await upgrade.start(archive, 2);
+    await upgrade.stop(2);
+    network.startWith(2, otherBuild);
+    expect(await network.exitCodeOf(2)).toBe(EXIT_HALTED);
+    expect(network.outputOf(2)).toContain("OTHER_RULES");
+    await upgrade.start(archive, 2);
 
-      // N-368: without the previous program, a new node can only fetch a snapshot.
-      const joiner = await upgrade.addFollower([1, 2]);
-      await upgrade.start({ ...archive, main: archive.alone }, joiner);
-      expect(network.outputOf(joiner)).toContain("state sync complete");
-      await network.kill(joiner);
-    },
-  );
+    // N-368: without the previous program, a new node can only fetch a snapshot.
+    const joiner = await upgrade.addFollower([1, 2]);
+    await upgrade.start({ ...archive, main: archive.alone }, joiner);
+    expect(network.outputOf(joiner)).toContain("state sync complete");
+    await network.kill(joiner);
+  });
 
   await network.untilLogged(1, "exported the activation snapshot");
   const height = await network.heightOf(1);

@@ -366,7 +366,7 @@ async function uploaded(name: string, body: Uint8Array | string) {
   const response = await fetch(`${max.server.url}/v1/uploads?name=${name}`, {
     method: "POST",
     headers,
-    body,
+    body: Buffer.from(body),
   });
   return { upload: JSON.parse(await response.text()).id };
 }

@@ -7,9 +7,9 @@ import {
   allEntries,
   buildTree,
   channelLink,
-  SINGLETON_KEY,
   proveEntry,
   type Reader,
+  SINGLETON_KEY,
   TreeCommitment,
   viewOf,
 } from "@touchmark/engine";

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { must, ZERO_DIGEST, decode, digestSchema, integer, text, tuple, toDigest } from "@touchmark/core";
+import { decode, digestSchema, integer, must, text, toDigest, tuple, ZERO_DIGEST } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/engine";
 import { expect, test, vi } from "vitest";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
@@ -61,7 +61,12 @@ test("L-1005 a peer with the same declarations but other code has other rules", 
 
 test("N-373 release 0.10.0 can decode the response to its empty request", () => {
   const version = integer(1, 65_535);
-  const released = tuple({ supported: version, release: text(1, 64), running: version, digest: digestSchema });
+  const released = tuple({
+    supported: version,
+    release: text(1, 64),
+    running: version,
+    digest: digestSchema,
+  });
   const response = new PeerVersions(ledger, vi.fn(), LATER).serve(new Uint8Array(0));
   expect(decode(released, response)).toMatchObject({ release: LATER.release });
 });

@@ -3,8 +3,8 @@ import { type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
   boolean,
   digestSchema,
-  Height,
   equalBytes,
+  Height,
   integer,
   list,
   MILLISECOND,

@@ -19,7 +19,17 @@ import { reportProgress, withProgress } from "@touchmark/node/runtime/progress";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { LevelStore, openState } from "@touchmark/node/storage/level-store";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { headOf, headWrite, listKey, type StateHead, toStateRoot, LEDGER_VERSION, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
+import {
+  headOf,
+  headWrite,
+  LEDGER_VERSION,
+  listKey,
+  SINGLETON_KEY,
+  type StateHead,
+  toStateRoot,
+  viewOf,
+  type Write,
+} from "@touchmark/state";
 import { findActivationSnapshot } from "./activation-snapshot.ts";
 import { BlockChecker, type HeightRange, rangeOf } from "./block-checks.ts";
 import { copyChain, linkClosedSegments } from "./copy-history.ts";
@@ -74,7 +84,8 @@ async function createEarlierCopy(
 ): Promise<RollbackResult> {
   const { source } = chain;
   const from = headOf(source)?.height ?? Height.of(0);
-  if (options.to !== undefined) return await replayInto(chain, directory, { ...options, from, to: options.to });
+  if (options.to !== undefined)
+    return await replayInto(chain, directory, { ...options, from, to: options.to });
 
   const head = lastFinalHead(chain, from);
   const to = head.height;

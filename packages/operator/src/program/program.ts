@@ -489,7 +489,11 @@ function addChainCommands(run: Invocation): void {
   program
     .command("rollback")
     .description("reset the chain database of a stopped node to an earlier height")
-    .option("--to <height>", "execute the blocks again up to this height (default: undo the blocks that are not final)", parseHeight)
+    .option(
+      "--to <height>",
+      "execute the blocks again up to this height (default: undo the blocks that are not final)",
+      parseHeight,
+    )
     .option(...BASE_SNAPSHOT)
     .action(async ({ to, snapshot }: { readonly to?: Height; readonly snapshot?: string }) => {
       run.print(await rollback({ home: run.home, to, snapshot }));

@@ -115,7 +115,12 @@ async function homeFinalAt(all: readonly FullBlock[], finalHeight: number) {
   const path = join(temporaryDirectory(), "chain");
   await executeBlocks(path, all.slice(0, finalHeight));
 
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory: true });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: GENESIS,
+    sync: false,
+    keepsHistory: true,
+  });
   for (const { block, bodies } of all.slice(finalHeight)) executor.execute(block, bodies);
   const { root } = executor.store.state.head;
   await executor.store.close();

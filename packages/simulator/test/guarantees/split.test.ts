@@ -92,7 +92,8 @@ class SplitRun {
   });
 
   private withFaultyRoot(input: Input): Input {
-    if (input.kind === "speculated" && input.height >= this.height) return { ...input, stateRoot: FAULTY_ROOT };
+    if (input.kind === "speculated" && input.height >= this.height)
+      return { ...input, stateRoot: FAULTY_ROOT };
     if (input.kind !== "executed" || input.executed.height < this.height) return input;
     return { ...input, executed: { ...input.executed, stateRoot: FAULTY_ROOT } };
   }

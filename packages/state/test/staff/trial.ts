@@ -10,7 +10,7 @@ import { variantsOf } from "./variants.ts";
 
 const FULL_AUTHORITY: Authority = { limit: 1e12, grants: GOODS_EFFECTS };
 
-export type Asset = "money" | "outsideMoney" | "goods" | "soundGoods";
+type Asset = "money" | "outsideMoney" | "goods" | "soundGoods";
 
 /** A loss that staff caused beyond their limit or their grants. */
 export interface Leak {
