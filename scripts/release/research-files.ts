@@ -7,6 +7,7 @@ const FILES = [
   "packages/{consensus,simulator}/README.md",
   "packages/consensus/spec/*.{md,qnt}",
   "docs/glossary.md",
+  "docs/start/researcher.md",
   "docs/guide/{capacity,forking-consensus,scenarios}.md",
   "docs/spec/chain/{agreement,lanes,mempool,order,recovery}.md",
   "examples/consensus-fork/{README.md,src/*.ts}",
@@ -15,7 +16,9 @@ const RELATIVE_LINK = /\[([^\]]+)\]\(([\w./-]+)(#[\w-]+)?\)/g;
 
 /** Call this after the package's code is in `directory`. A link to a file that is not there becomes plain text. */
 export function copyResearchFiles(name: string, directory: string): void {
-  const files = globSync([...FILES, `packages/${name}/scenarios/**/*.scenario`], { cwd: ROOT });
+  const files = globSync([...FILES, `packages/${name}/{scenarios/**/*.scenario,experiments/*.json}`], {
+    cwd: ROOT,
+  });
   const placeOf = (file: string) => join(directory, file.replace(`packages/${name}/`, ""));
   const targetOf = (file: string) =>
     files.includes(file) ? placeOf(file) : [placeOf(file).replace(/\.ts$/, ".d.ts")].find(existsSync);

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
@@ -75,8 +75,8 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       ["--protocol", join(ROOT, "packages/simulator/native/flags.ts")],
       "must export rules, a function createReplica",
     ],
-    [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
-    [["compare", "--protocol", "touchmark=a.ts"], 'already has a protocol "touchmark"'],
+    [["compare", "--validators", "4"], "must be an experiment file, or an example: five-regions, one-host."],
+    [["compare", "a/experiment.json", "--out", "a"], "would overwrite a/experiment.json"],
     [
       ["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')],
       'at "costs.sign"',
@@ -110,15 +110,24 @@ test("a fork with another order formula passes after the exclusion that its erro
 });
 
 test("sim compare measures named forks with several seeds, and its summary follows from its runs", () => {
-  const [out, fork] = [scratchDirectory(), scratchFile("late.ts", LATE_ORDER)];
-  const flags = ["--validators", "4", "--pairs", "6", "--seeds", "2", "--out", out];
-  expect(sim("compare", "--protocol", fork, "--protocol", "<pbft>=leader-ordered", ...flags).status).toBe(0);
+  const out = scratchDirectory();
+  const fiveRegions = JSON.parse(
+    readFileSync(join(ROOT, "packages/simulator/experiments/five-regions.json"), "utf8"),
+  );
+  const protocols = {
+    touchmark: "touchmark",
+    tendermint: "tendermint",
+    late: scratchFile("late.ts", LATE_ORDER),
+    "<pbft>": "leader-ordered",
+  };
+  const experiment = { ...fiveRegions, protocols, validators: [4], pairs: 6, seeds: 2 };
+  expect(sim("compare", scratchFile("a.json", JSON.stringify(experiment)), "--out", out).status).toBe(0);
   const read = (name: string) => readFileSync(join(out, name), "utf8");
   const table = (name: string) => parse<Record<string, string>>(read(name), { columns: true });
   const [summary, runs] = [table("summary.csv"), table("runs.csv")];
-  expect([summary.length, runs.length]).toEqual([20, 40]);
+  expect([summary.length, runs.length]).toEqual([8, 16]);
   const unfair = summary.filter((it) => Number(it["unfair_percent"]) > 0).map((it) => it["protocol"]);
-  expect(unfair).toContain("leader-ordered");
+  expect(unfair).toContain("<pbft>");
   expect(unfair).not.toContain("touchmark");
   const [first = 0, second = 0] = runs.map((it) => Number(it["bytes_per_tx"]));
   const high = (first + second) / 2 + (12.706 * Math.abs(first - second)) / 2;
@@ -129,6 +138,49 @@ test("sim compare measures named forks with several seeds, and its summary follo
     expect(Number(it["recovery_ms"])).toBeGreaterThan(500);
   expect(read("recovery-ms-five-regions-honest-leader.svg")).toMatch(/^<svg.*>late<.*>&lt;pbft&gt;</s);
   expect(read("report.html")).not.toContain("NaN");
+});
+
+test("the researcher's page gives a figure, and the experiment in the output repeats every file", () => {
+  const page = readFileSync(join(ROOT, "docs/start/researcher.md"), "utf8");
+  const example = JSON.parse(/```json\n(.*?)```/s.exec(page)?.[1] ?? "");
+  const protocols = { ...example.protocols, late: "./late.ts" };
+  const directory = scratchDirectory();
+  const path = (...names: readonly string[]) => join(directory, ...names);
+  const filesIn = (out: string) =>
+    Object.fromEntries(readdirSync(path(out)).map((it) => [it, readFileSync(path(out, it), "utf8")]));
+  writeFileSync(path("late.ts"), LATE_ORDER);
+  writeFileSync(
+    path("a.json"),
+    JSON.stringify({ ...example, protocols, validators: [4], pairs: 6, seeds: 2 }),
+  );
+
+  expect(sim("compare", path("a.json"), "--out", path("first"), "--jobs", "2").status).toBe(0);
+  const first = filesIn("first");
+  const copy = JSON.parse(first["experiment.json"] ?? "");
+  expect(Object.keys(first)).toContain(/`([\w-]+\.svg)`/.exec(page)?.[1]);
+  expect(copy).toMatchObject({ regions: example.regions, faults: example.faults, seeds: [1, 2] });
+  expect(first["report.html"]).toContain(copy.code);
+
+  const again = sim("compare", path("first", "experiment.json"), "--out", path("again"), "--jobs", "1");
+  expect(again).toMatchObject({ status: 0, stderr: "" });
+  expect(filesIn("again")).toEqual(first);
+
+  writeFileSync(path("late.ts"), `${LATE_ORDER}\n// Changed.`);
+  writeFileSync(
+    path("b.json"),
+    JSON.stringify({
+      ...example,
+      protocols,
+      validators: [4],
+      pairs: 1,
+      faults: [],
+      seeds: 1,
+      code: copy.code,
+    }),
+  );
+  expect(sim("compare", path("b.json"), "--out", path("changed")).stderr).toContain(
+    "The results may differ.",
+  );
 });
 
 test("sim compare capacity names the limit of slow hosts, and states the model's error in every result", () => {

@@ -4,34 +4,33 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
-import { must } from "@touchmark/core";
 import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
 import {
   type Calibration,
   type CurvePoint,
   DEFAULT_PROTOCOL,
   type Hardware,
-  NETWORKS,
   predictPeak,
 } from "../src/index.ts";
 import DEFAULT_CALIBRATION from "./calibration.json" with { type: "json" };
 import type { CurveTask } from "./capacity-worker.ts";
 import { createDirectory } from "./comparison-report.ts";
+import { delaysOf, MBPS_MAX, readExperiment, SIZE_MAX, SIZE_MIN } from "./experiment.ts";
 import { EXIT_OK, integerFlag, integerListFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
 import { SEED_MAX } from "./options.ts";
 import { loadCheckedProtocol } from "./protocol.ts";
 
 const SIZES = [4, 10, 31];
-const [SIZE_MIN, SIZE_MAX] = [4, 31];
 const [CORES, CORES_MAX] = [8, 256];
-const [MBPS, MBPS_MAX] = [1_000, 400_000];
+const MBPS = 1_000;
 const VERIFIERS_MAX = 64;
 const OUT = "out/sim";
 /** One thread holds the memory of all validators of a curve. */
 const resourceLimits = { maxYoungGenerationSizeMb: 96, maxOldGenerationSizeMb: 8_192 };
-const SITES = new Map([
-  ["one data centre", must(NETWORKS.get("one host"), "short delays")],
-  ["five regions", must(NETWORKS.get("five regions"), "long delays")],
+/** The example experiment that has the delays of each network. */
+const EXAMPLES = new Map([
+  ["one data centre", "one-host"],
+  ["five regions", "five-regions"],
 ]);
 
 const HELP = `Usage: sim compare capacity [flags]
@@ -243,7 +242,9 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   setFlagsFromString("--heap-growing-percent=50");
   const curves: Curve[] = [];
   // One network at a time, because the largest curve needs several gigabytes.
-  for (const [network, delays] of SITES) {
+  for (const [network, example] of EXAMPLES) {
+    const { regions } = await readExperiment(example);
+    const delays = delaysOf(regions);
     const running = sizes.map(async (validators) => {
       const points = await simulate({ protocol, seed, validators, delays, hardware });
       printCurve({ network, validators, points });

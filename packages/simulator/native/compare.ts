@@ -1,86 +1,56 @@
 /** `sim compare`: measures several protocols with the same seeds. */
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
-import { parse } from "node:path";
+import { join, parse, resolve } from "node:path";
 import { Worker } from "node:worker_threads";
-import { NETWORKS, PROTOCOLS } from "../src/index.ts";
 import { compareCapacity } from "./capacity.ts";
+import { describeCode } from "./code-version.ts";
 import type { RunRequest } from "./compare-worker.ts";
 import { type Case, type Point, pointOf, type Run } from "./comparison-metrics.ts";
-import { comparisonTable, createDirectory, SIMULATION_NOTE, writeComparison } from "./comparison-report.ts";
 import {
-  EXIT_OK,
-  type Flags,
-  integerFlag,
-  integerListFlag,
-  listFlag,
-  parseFlags,
-  textFlag,
-  UsageError,
-} from "./flags.ts";
-import { JOBS_MAX, SEED_MAX } from "./options.ts";
-import { loadCheckedProtocol } from "./protocol.ts";
+  comparisonTable,
+  createDirectory,
+  EXPERIMENT_FILE,
+  SIMULATION_NOTE,
+  writeComparison,
+} from "./comparison-report.ts";
+import {
+  BUILT_IN_PROTOCOLS,
+  conditionsOf,
+  type Experiment,
+  exampleNames,
+  type KnownProtocols,
+  readExperiment,
+} from "./experiment.ts";
+import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { JOBS_MAX } from "./options.ts";
 import { WorkerFailure } from "./search.ts";
 
-const SIZES = [4, 7, 10];
-const [SIZE_MIN, SIZE_MAX] = [4, 31];
-const [PAIRS, PAIRS_MAX] = [30, 100];
-const [SEEDS, SEEDS_MAX] = [10, 1_000];
-/** A plot has this many colours and markers. */
-const PROTOCOLS_MAX = 7;
-const OUT = "out/sim/comparison";
+const OUT = "out/sim";
 
-const HELP = `Usage: sim compare [flags]
+function help(): string {
+  return `Usage: sim compare EXPERIMENT [flags]
        sim compare capacity [flags]
 
-Compares Touchmark with leader-ordered PBFT and your forks, on one host and across five regions. It measures
-latency, traffic, the order of concurrent transactions under an honest and a Byzantine leader, and recovery from a
-crashed leader. Each figure has a 95 % confidence interval over the seeds. The 99th percentile has one only from
-300 pairs in total. The same flags give the same results.
+Compares Touchmark with leader-ordered PBFT and your forks. It measures latency, traffic, the order of concurrent
+transactions under an honest and a Byzantine leader, and recovery from a crashed leader. Each figure has a 95 %
+confidence interval over the seeds. The 99th percentile has one only from 300 pairs in total.
 
-  --protocol [NAME=]FILE  also measure this fork. Repeat the flag for more forks
-  --validators N,N,...    cluster sizes, ${SIZE_MIN} to ${SIZE_MAX} (default ${SIZES})
-  --seeds N               runs for each figure (default ${SEEDS})
-  --from N                first seed (default 1)
-  --pairs N               pairs of transactions per run (default ${PAIRS})
-  --jobs N                number of worker threads (default: one per core)
-  --out DIRECTORY         for report.html, summary.csv, runs.csv and the SVG files (default ${OUT})
-  --help                  show this help
+EXPERIMENT is a JSON file, or an example: ${exampleNames().join(", ")}. The file gives the network, the load, the faults,
+the protocols and the seeds. docs/start/researcher.md describes its fields. This is a complete file:
 
-Example: sim compare --protocol median=./a.ts --protocol shuffled=./b.ts --validators 4,16 --seeds 30
+  { "regions": [{ "name": "Paris", "delaysMs": [1, 40] }, { "name": "Boston", "delaysMs": [40, 1] }] }
+
+  --out DIRECTORY  for report.html, ${EXPERIMENT_FILE}, and the CSV and SVG files (default ${OUT}/NAME for NAME.json)
+  --jobs N         number of worker threads (default: one per core)
+  --help           show this help
+
+To repeat a result, run the ${EXPERIMENT_FILE} in its directory.
 `;
-
-/** For each protocol's name, its built-in name or its file. */
-async function protocolsOf(
-  flags: Flags,
-  forks: Readonly<Record<string, string>>,
-): Promise<ReadonlyMap<string, string>> {
-  const sources = new Map([
-    ...[...PROTOCOLS.keys()].map((it) => [it, it] as const),
-    ...Object.entries(forks),
-  ]);
-  for (const text of listFlag(flags, "protocol") ?? []) {
-    const [, name = parse(text).name, path = text] = /^([^=]+)=(.*)$/.exec(text) ?? [];
-    if (sources.has(name))
-      throw new UsageError(
-        `The comparison already has a protocol "${name}". Choose another name: --protocol NAME=${path}`,
-      );
-    sources.set(name, path);
-  }
-  if (sources.size > PROTOCOLS_MAX)
-    throw new UsageError(
-      `A comparison has at most ${PROTOCOLS_MAX} protocols, got ${[...sources.keys()].join(", ")}.`,
-    );
-  for (const source of sources.values()) await loadCheckedProtocol(source);
-  return sources;
 }
 
-function casesOf(sizes: readonly number[]): readonly Case[] {
-  return sizes.flatMap((validators) =>
-    [...NETWORKS.keys()].flatMap((network) =>
-      (["honest", "Byzantine"] as const).map((leader) => ({ network, leader, validators })),
-    ),
-  );
+function casesOf({ name, validators: sizes, leaders }: Experiment): readonly Case[] {
+  return sizes.flatMap((validators) => leaders.map((leader) => ({ network: name, leader, validators })));
 }
 
 /** Returns the runs in the order of the requests, whichever worker finishes first. */
@@ -93,7 +63,7 @@ async function runAll(workers: readonly Worker[], requests: readonly RunRequest[
       [runs[index]] = await once(worker, "message").catch((cause: unknown) => {
         const { source, seed, validators, network, leader } = request;
         throw new WorkerFailure(
-          `${source} failed with seed ${seed} (${validators} validators, ${network}, ${leader} leader): ${cause}\nTo find the cause, run: sim --protocol ${source}`,
+          `${source} failed with seed ${seed} (${validators} validators, ${network}, ${leader} leader): ${cause}\nIf the experiment overloads the protocol, lower its load or its loss, or raise its bandwidth. To look for a bug, run: sim --protocol ${source}`,
           { cause },
         );
       });
@@ -104,55 +74,74 @@ async function runAll(workers: readonly Worker[], requests: readonly RunRequest[
 }
 
 /** Prints a table and rewrites the files after each case, so that an interrupted comparison keeps its results. */
-export async function compare(
-  args: readonly string[],
-  forks: Readonly<Record<string, string>> = {},
-): Promise<number> {
-  if (args[0] === "capacity") return await compareCapacity(args.slice(1));
-  const flags = parseFlags(
-    args,
-    ["seeds", "from", "pairs", "jobs", "out"],
-    ["help"],
-    ["protocol", "validators"],
-  );
-  if (flags.has("help")) {
-    console.log(HELP);
-    return EXIT_OK;
-  }
-  const sizes = integerListFlag(flags, "validators", SIZE_MIN, SIZE_MAX) ?? SIZES;
-  const pairs = integerFlag(flags, "pairs", 1, PAIRS_MAX) ?? PAIRS;
-  const from = integerFlag(flags, "from", 0, SEED_MAX) ?? 1;
-  const seeds = Array.from(
-    { length: integerFlag(flags, "seeds", 1, SEEDS_MAX) ?? SEEDS },
-    (_, at) => from + at,
-  );
-  const jobs = Math.min(integerFlag(flags, "jobs", 1, JOBS_MAX) ?? availableParallelism(), seeds.length);
-  const protocols = await protocolsOf(flags, forks);
-  const out = textFlag(flags, "out") ?? OUT;
-  createDirectory(out);
+async function runExperiment(
+  experiment: Experiment,
+  known: KnownProtocols,
+  jobs: number,
+  out: string,
+): Promise<void> {
+  const { seeds, pairs } = experiment;
+  const conditions = conditionsOf(experiment);
+  const protocols = Object.entries(experiment.protocols);
   const workers = Array.from(
-    { length: jobs },
+    { length: Math.min(jobs, seeds.length) },
     () => new Worker(new URL("./compare-worker.ts", import.meta.url)),
   );
+
   const points: Point[] = [];
   try {
-    for (const it of casesOf(sizes)) {
-      for (const [protocol, source] of protocols) {
-        const runs = await runAll(
-          workers,
-          seeds.map((seed) => ({ ...it, source, seed, pairs })),
-        );
-        points.push(pointOf(it, protocol, runs));
+    for (const it of casesOf(experiment)) {
+      for (const [protocol, nameOrPath] of protocols) {
+        const source = known.get(nameOrPath) ?? nameOrPath;
+        const requests = seeds.map((seed) => ({ ...conditions, ...it, source, seed, pairs }));
+        points.push(pointOf(it, protocol, await runAll(workers, requests)));
       }
-      console.log(comparisonTable(it, points.slice(-protocols.size)));
-      writeComparison(out, points, { args, seeds, pairs });
+      console.log(comparisonTable(it, points.slice(-protocols.length)));
+      writeComparison(out, points, experiment);
     }
   } finally {
     await Promise.all(workers.map((it) => it.terminate()));
   }
+}
+
+/** `forks` gives the files of further protocols that an experiment can name without a path. */
+export async function compare(
+  args: readonly string[],
+  forks: Readonly<Record<string, string>> = {},
+): Promise<number> {
+  const [file = "", ...rest] = args.filter((it) => it !== "--");
+  if (file === "capacity") return await compareCapacity(rest);
+  if (args.includes("--help")) {
+    console.log(help());
+    return EXIT_OK;
+  }
+  if (file === "" || file.startsWith("-")) {
+    throw new UsageError(
+      `The first argument must be an experiment file, or an example: ${exampleNames().join(", ")}. The file gives the protocols, validators and seeds.`,
+    );
+  }
+
+  const flags = parseFlags(rest, ["jobs", "out"], []);
+  const jobs = integerFlag(flags, "jobs", 1, JOBS_MAX) ?? availableParallelism();
+  const out = textFlag(flags, "out") ?? join(OUT, parse(file).name);
+  const copy = join(out, EXPERIMENT_FILE);
+  if (resolve(copy) === resolve(file))
+    throw new UsageError(`The results would overwrite ${file}. Choose another directory with --out.`);
+
+  const known = new Map([...BUILT_IN_PROTOCOLS, ...Object.entries(forks)]);
+  const experiment = await readExperiment(file, known);
+  const code = describeCode(Object.values(experiment.protocols));
+  if (experiment.code !== undefined && experiment.code !== code)
+    console.error(`The results may differ. ${file} was run with ${experiment.code}. This is ${code}.`);
+
+  createDirectory(out);
+  await runExperiment({ ...experiment, code }, known, jobs, out);
+
+  const { seeds } = experiment;
   if (seeds.length > 1)
     console.log(`In parentheses: the 95 % confidence interval over ${seeds.length} seeds.`);
-  console.log(`${SIMULATION_NOTE} To model CPU time and bandwidth, run sim compare capacity.`);
+  console.log(`${SIMULATION_NOTE} To model CPU time, run sim compare capacity.`);
   console.log(`The CSV and SVG files are in ${out}. Open report.html there to see all plots.`);
+  console.log(`Code: ${code}. To repeat the results, run: sim compare ${copy}`);
   return EXIT_OK;
 }

@@ -85,7 +85,7 @@ export const METRICS: readonly Metric[] = [
   {
     name: "bytes_per_tx",
     label: "Bytes per transaction",
-    description: "The encoded size of those messages. A transaction has 200 bytes.",
+    description: "The encoded size of those messages.",
     estimate: meanOf((it) => it.bytes),
   },
   {

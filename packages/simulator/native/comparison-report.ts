@@ -10,14 +10,10 @@ import {
   linePlot,
 } from "@touchmark/core/report";
 import { type Case, METRICS, type Metric, type Point } from "./comparison-metrics.ts";
+import { type Experiment, experimentToText } from "./experiment.ts";
 import { UsageError } from "./flags.ts";
 
-interface Settings {
-  readonly args: readonly string[];
-  readonly seeds: readonly number[];
-  readonly pairs: number;
-}
-
+export const EXPERIMENT_FILE = "experiment.json";
 export const SIMULATION_NOTE = "Simulated hosts take no time to compute.";
 
 const COLUMN_GAP = 3;
@@ -94,15 +90,13 @@ export function createDirectory(directory: string): void {
   }
 }
 
-export function writeComparison(
-  directory: string,
-  points: readonly Point[],
-  { args, seeds, pairs }: Settings,
-): void {
+export function writeComparison(directory: string, points: readonly Point[], experiment: Experiment): void {
   const write = (name: string, text: string) => writeFileSync(join(directory, name), text);
+  const { seeds, pairs } = experiment;
+  const experimentText = experimentToText(experiment, directory);
   const parts = [
-    `<p>Command: <code>${escapeHtml(["sim compare", ...args].join(" "))}</code>. Data: <a href="summary.csv">summary.csv</a>, <a href="runs.csv">runs.csv</a>. Each plot links to its SVG file.</p>`,
-    `<p>Each point combines simulated runs with the seeds ${seeds[0]} to ${seeds.at(-1)}, and its bar is the 95 % confidence interval.
+    `<p>To repeat these results, run <code>sim compare ${EXPERIMENT_FILE}</code> on the <a href="#experiment">experiment</a>. Data: <a href="summary.csv">summary.csv</a>, <a href="runs.csv">runs.csv</a>. Each plot links to its SVG file.</p>`,
+    `<p>Each point combines simulated runs with ${seeds.length} seeds, and its bar is the 95 % confidence interval.
 A run has ${pairs} pairs of concurrent transactions. ${SIMULATION_NOTE} With a Byzantine leader, the first f validators
 try to swap each pair. Where leaders take turns, as in Tendermint, the correct validators lead the other heights.</p>`,
   ];
@@ -116,6 +110,10 @@ try to swap each pair. Where leaders take turns, as in Tendermint, the correct v
       parts.push(`<a href="${file}.svg">${svg}</a>`);
     }
   }
+  parts.push(
+    `<h2 id="experiment">Experiment</h2><p><a href="${EXPERIMENT_FILE}">${EXPERIMENT_FILE}</a></p><pre>${escapeHtml(experimentText)}</pre>`,
+  );
+  write(EXPERIMENT_FILE, experimentText);
   write("report.html", htmlPage("Consensus protocols compared", parts));
   write("summary.csv", summaryCsv(points));
   write("runs.csv", runsCsv(points));

@@ -61,7 +61,7 @@ export function integerFlag(flags: Flags, flag: string, min: number, max: number
   return text === undefined ? undefined : parseInteger(text, flag, min, max);
 }
 
-export function listFlag(flags: Flags, flag: string): readonly string[] | undefined {
+function listFlag(flags: Flags, flag: string): readonly string[] | undefined {
   return textFlag(flags, flag)?.split(",");
 }
 

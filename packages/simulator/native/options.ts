@@ -18,7 +18,7 @@ export const JOBS_MAX = 256;
 const SECONDS = 120;
 
 export const HELP = `Usage: sim [flags]
-       sim compare [flags]
+       sim compare EXPERIMENT [flags]
        sim compare capacity [flags]
        sim explore [case ...] [flags]
 

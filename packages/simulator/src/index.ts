@@ -13,7 +13,17 @@ export { executedOf, speculatedOf } from "./explore/instant-host.ts";
 export { type Leader, measureProtocol, orderPairsUnderAttack } from "./fairness/fairness.ts";
 export type { Measurement } from "./fairness/measurements.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";
-export { NETWORKS } from "./fairness/plans.ts";
+export {
+  absentValidators,
+  type Conditions,
+  type Delays,
+  defaultJitter,
+  healthyValidators,
+  type Outage,
+  type PairsOptions,
+  startOfPair,
+  TRANSACTION_BYTES,
+} from "./fairness/plans.ts";
 export { measureRecovery } from "./fairness/recovery.ts";
 export { quietPlan } from "./plan/plan.ts";
 export {
@@ -34,8 +44,9 @@ export { runScenario } from "./scenario/run.ts";
 export { ScenarioError } from "./scenario/tokens.ts";
 export { RARE_STATES } from "./search/protocol-states.ts";
 export { type RandomRun, runSeed, Search, type SearchOptions } from "./search/search.ts";
+export { maxFaulty } from "./search/set-changes.ts";
 export { shrink } from "./search/shrink.ts";
 export { SimSignatures } from "./world/crypto.ts";
 export { MemoryArchive } from "./world/memory-archive.ts";
 export type { Costs, Hardware } from "./world/resources.ts";
-export { RUN_EPOCH } from "./world/time.ts";
+export { MILLIS, RUN_EPOCH, SECONDS } from "./world/time.ts";

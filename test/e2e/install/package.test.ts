@@ -132,6 +132,15 @@ test("the installed sim command runs a fork on a seed and on a shipped scenario"
     (await run(process.execPath, [...command, ...args], { cwd: directory })).stdout;
   expect(await sim("--seeds", "1")).toContain("No violation found.");
   expect(await sim("--scenario", join(simulator, "scenarios/faults/twins.scenario"))).toContain("passed");
+
+  const example = JSON.parse(readFileSync(join(simulator, "experiments/one-host.json"), "utf8"));
+  writeFileSync(
+    join(directory, "a.json"),
+    JSON.stringify({ ...example, validators: [4], pairs: 1, seeds: 1 }),
+  );
+  const compare = [join(directory, "node_modules/.bin/sim"), "compare", "a.json"];
+  const { stdout } = await run(process.execPath, compare, { cwd: directory });
+  expect(stdout).toMatch(/Code: version [\d.]+\. /);
 });
 
 test.each(["consensus", "simulator"])(

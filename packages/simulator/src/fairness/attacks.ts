@@ -54,6 +54,8 @@ export function createReorderingReplica(
   if (!isMember(colluders, config)) return replica;
   const seconds = new Set<string>();
   let held: readonly { readonly body: CheckedBody; readonly key: string; readonly until: bigint }[] = [];
+  const awaitsSecond = (key: string) =>
+    pairTracker.isFirst(key) && !seconds.has(pairTracker.of(key)?.second ?? "");
   const step: AnyReplica["step"] = (input) => {
     const arrived = (input.kind === "checked" ? input.bodies : []).map((body) => ({
       body,
@@ -63,7 +65,7 @@ export function createReorderingReplica(
     const favoured = arrived.filter((it) => pairTracker.isSecond(it.key));
     for (const it of favoured) seconds.add(it.key);
     const firsts = [...held, ...arrived.filter((it) => !favoured.includes(it))];
-    held = firsts.filter((it) => input.now < it.until && !seconds.has(pairTracker.of(it.key)?.second ?? ""));
+    held = firsts.filter((it) => input.now < it.until && awaitsSecond(it.key));
     const bodies = [...favoured, ...firsts.filter((it) => !held.includes(it))].map((it) => it.body);
     const effects = input.kind === "checked" ? [] : replica.step(input);
     return bodies.length === 0

@@ -10,13 +10,13 @@ import { inLeaderOrder } from "../world/leader-order.ts";
 import { createReorderingReplica, createUnfairReplica } from "./attacks.ts";
 import { type Measurement, measurePairs, type PairsRun, recordPairs } from "./measurements.ts";
 import { type OrderedPair, orderedPairs, PairTracker } from "./pairs.ts";
-import { type PairsOptions, pairsPlan } from "./plans.ts";
+import { healthyValidators, type PairsOptions, pairSubmissions, pairsPlan } from "./plans.ts";
 
 export type Leader = "honest" | "Byzantine";
 
 function pairsRun(protocol: Protocol, leader: Leader, options: PairsOptions): PairsRun {
   const byzantine = maxFaulty(options.validators);
-  const pairTracker = new PairTracker();
+  const pairTracker = new PairTracker(pairSubmissions(options));
   const hasLanes = protocol.properties.includes("lane-integrity");
   const attack = hasLanes ? createUnfairReplica : createReorderingReplica;
   const createReplica: CreateReplica = (config, rules) => {
@@ -24,7 +24,16 @@ function pairsRun(protocol: Protocol, leader: Leader, options: PairsOptions): Pa
     const colluders = inLeaderOrder(config.genesis.validators, rules.election).slice(0, byzantine);
     return leader === "honest" ? replica : attack(replica, config, colluders, pairTracker);
   };
-  return { plan: pairsPlan(options), createReplica, rules: protocol.rules, pairTracker, byzantine, hasLanes };
+  const healthy = healthyValidators(options.validators, options.outages);
+  return {
+    plan: pairsPlan(options),
+    createReplica,
+    rules: protocol.rules,
+    pairTracker,
+    byzantine,
+    healthy,
+    hasLanes,
+  };
 }
 
 /** Returns how a protocol orders the pairs of one seed under a Byzantine leader. */

@@ -24,8 +24,10 @@ export interface Measurement {
   readonly overlappingFlipped: number;
   /** Violations of fair ordering, judged by arrival times at correct validators. */
   readonly unfair: number;
-  /** The time from submission to finality, for each transaction at each correct validator. */
+  /** The time from submission to finality, for each transaction at each correct validator without an outage. */
   readonly latenciesMs: readonly number[];
+  /** The transactions that no block contained when the run ended. They have no latency. */
+  readonly unordered: number;
   /** Per transaction, between all validators, including transaction bodies. */
   readonly messages: number;
   readonly bytes: number;
@@ -62,10 +64,12 @@ export interface PairsRun {
   readonly pairTracker: PairTracker;
   /** Validators 0 to `byzantine` − 1 are treated as Byzantine. */
   readonly byzantine: number;
+  /** The validators at which latency is measured. */
+  readonly healthy: readonly number[];
   readonly hasLanes: boolean;
 }
 
-export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine }: PairsRun): {
+export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine, healthy }: PairsRun): {
   readonly log: RunLog;
   readonly cluster: Cluster;
   readonly costs: Costs;
@@ -83,7 +87,7 @@ export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine
     clockErrorMax: toDuration(0),
   };
   const log = new RunLog(setup);
-  const costs = new Costs(byzantine);
+  const costs = new Costs(healthy);
   for (const listener of [pairTracker, costs, toLog(log, byzantine)]) cluster.listen(listener);
   cluster.runToEnd();
   assertClean(cluster);
@@ -94,8 +98,16 @@ export function measurePairs(run: PairsRun): Measurement {
   const { pairTracker, hasLanes } = run;
   const { log, cluster, costs } = recordPairs(run);
   const arrivals = hasLanes ? arrivalTimestamps(log) : firstArrivals(log, cluster);
-  const unfair = findInversions(log, arrivals).length;
-  return { ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals), unfair, ...costs.results };
+  const arrivalsOfPairs: TimestampOf = (lane, key) =>
+    pairTracker.of(key) === undefined ? undefined : arrivals(lane, key);
+  const unfair = findInversions(log, arrivalsOfPairs).length;
+  const unordered = run.plan.submissions.length - positionsOf(log).size;
+  return {
+    unordered,
+    ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals),
+    unfair,
+    ...costs.results,
+  };
 }
 
 function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: TimestampOf) {
@@ -120,7 +132,7 @@ function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: Timestam
 /** Adds up the latency and the traffic of a run. */
 class Costs implements RunListener {
   readonly kinds = new Set<RunEvent["kind"]>(["submitted", "arrived", "sent", "delivered", "final"]);
-  private readonly byzantine: number;
+  private readonly healthy: readonly number[];
   private readonly submitted = new Map<string, { readonly at: bigint; readonly bytes: number }>();
   /** The submission times of each height's transactions. */
   private readonly heights = new Map<number, readonly bigint[]>();
@@ -129,8 +141,8 @@ class Costs implements RunListener {
   private messages = 0;
   private bytes = 0;
 
-  constructor(byzantine: number) {
-    this.byzantine = byzantine;
+  constructor(healthy: readonly number[]) {
+    this.healthy = healthy;
   }
 
   get results(): Pick<Measurement, "latenciesMs" | "messages" | "bytes"> {
@@ -156,7 +168,7 @@ class Costs implements RunListener {
         height,
         transactions.flatMap(({ txid }) => this.submitted.get(bytesToKey(txid))?.at ?? []),
       );
-    } else if (event.kind === "final" && event.host >= this.byzantine)
+    } else if (event.kind === "final" && this.healthy.includes(event.host))
       for (const at of this.heights.get(event.height) ?? []) this.latencies.push(Number(event.at - at));
   }
 

@@ -1,6 +1,8 @@
 import { bytesToKey, type Nanos } from "@touchmark/core";
 import type { RunLog } from "../checker/run-log.ts";
+import type { Submission } from "../plan/plan.ts";
 import type { RunEvent, RunListener } from "../world/events.ts";
+import { toNanos } from "../world/time.ts";
 
 /** The txids of two transactions submitted shortly after one another. The attacker tries to swap them. */
 export interface Pair {
@@ -13,10 +15,16 @@ export class PairTracker implements RunListener {
   readonly kinds = new Set<RunEvent["kind"]>(["submitted"]);
   readonly pairs: Pair[] = [];
   private readonly byKey = new Map<string, Pair>();
+  private readonly times: Set<bigint>;
   private unpaired: string | undefined;
 
+  /** A transaction that is not one of `submissions` belongs to no pair. */
+  constructor(submissions: readonly Submission[]) {
+    this.times = new Set(submissions.map((it) => toNanos(it.at)));
+  }
+
   observe(event: RunEvent): void {
-    if (event.kind !== "submitted") return;
+    if (event.kind !== "submitted" || !this.times.delete(event.at)) return;
     const key = bytesToKey(event.txid);
     if (this.unpaired === undefined) {
       this.unpaired = key;
@@ -35,6 +43,10 @@ export class PairTracker implements RunListener {
 
   isWaitingFor(key: string): boolean {
     return this.unpaired === key;
+  }
+
+  isFirst(key: string): boolean {
+    return this.isWaitingFor(key) || this.byKey.get(key)?.first === key;
   }
 
   isSecond(key: string): boolean {

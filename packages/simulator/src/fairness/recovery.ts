@@ -55,14 +55,15 @@ class Pauses implements RunListener {
 
 /**
  * Crashes validator 0, which leads first, under a steady load. Returns the longest pause in milliseconds, or
- * infinity if the protocol does not recover.
+ * infinity if the protocol does not recover. The load and the crash replace those of the options.
  */
 export function measureRecovery(protocol: Protocol, options: Omit<PairsOptions, "pairs">): number {
   const { seed, validators } = options;
   const prng = new Prng(seed).fork("recovery");
   const crashAt = WARM_UP + prng.below(CRASH_SPREAD);
   const faults = [{ kind: "crash", at: crashAt, hosts: [0] }] as const;
-  const cluster = new Cluster({ ...protocol, plan: { ...pairsPlan({ ...options, pairs: 0 }), faults } });
+  const plan = { ...pairsPlan({ ...options, pairs: 0, outages: [] }), faults };
+  const cluster = new Cluster({ ...protocol, plan });
   const pauses = new Pauses(crashAt);
   cluster.listen(pauses);
   // Where leaders take turns, the crashed validator's turn comes within one block for each validator.
@@ -70,7 +71,7 @@ export function measureRecovery(protocol: Protocol, options: Omit<PairsOptions, 
     cluster.run(cluster.now + 1 + prng.below(SUBMIT_GAP_MAX));
     assertClean(cluster);
     if (pauses.pauseAt(toNanos(cluster.now)) > PAUSE_MAX) return Number.POSITIVE_INFINITY;
-    cluster.submit(submit(cluster.now, prng.between(1, validators - 1)));
+    cluster.submit(submit(cluster.now, prng.between(1, validators - 1), options.transactionBytes));
   }
   return pauses.longest / MILLIS;
 }

@@ -86,6 +86,8 @@ export interface Plan extends Ending {
   readonly setChanges: readonly PlannedSetChange[];
   readonly settingsChanges?: readonly SettingsChange[];
   readonly faults: readonly Fault[];
+  /** Hosts whose faults never end. The run does not wait for them. */
+  readonly absent?: readonly number[];
   readonly submissions: readonly Submission[];
   /** Whether messages are encoded and decoded in transit. */
   readonly encodes: boolean;

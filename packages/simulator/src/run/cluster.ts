@@ -209,7 +209,8 @@ export class Cluster {
   /** The hosts that must make progress: correct, in the newest validator set, and with an intact WAL. */
   get reliable(): readonly Host[] {
     const { validators } = this.newestState;
-    return this.hosts.filter((it) => it.isCorrect && !it.hasLostWal && validators.includes(it.key));
+    const present = this.hosts.filter((it) => this.plan.absent?.includes(it.number) !== true);
+    return present.filter((it) => it.isCorrect && !it.hasLostWal && validators.includes(it.key));
   }
 
   /** E-2: whether all planned joiners have entered the validator set. */

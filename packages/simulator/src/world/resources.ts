@@ -44,6 +44,30 @@ export interface Hardware {
   readonly bitsPerSecond: number;
 }
 
+const NO_COSTS: Costs = {
+  sign: 0,
+  verify: 0,
+  packet: 0,
+  byte: 0,
+  message: 0,
+  sighting: 0,
+  block: 0,
+  arrival: 0,
+  walWrite: 0,
+  walSync: 0,
+  verifyTransfer: 0,
+  executeBlock: 0,
+  executeTransfer: 0,
+  apiRequest: 0,
+  apiTransfer: 0,
+  backgroundShare: 0,
+};
+
+/** A host with a limited link, which takes no time to compute. */
+export function onlyBandwidth(bitsPerSecond: number): Hardware {
+  return { costs: NO_COSTS, cores: 1, isShared: false, verifiers: 1, bitsPerSecond };
+}
+
 /** The headers of Ethernet, IP, TCP, Noise and yamux. */
 const PACKET_OVERHEAD_BYTES = 120;
 const BITS_PER_BYTE = 8;
