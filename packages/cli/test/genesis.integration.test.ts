@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { OPTIONAL_DOMAIN_NAMES } from "@touchmark/state";
+import { OPTIONAL_DOMAIN_NAMES, OPTIONAL_DOMAINS } from "@touchmark/state";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { TestUser } from "./support/test-io.ts";
@@ -14,6 +14,7 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
+const FACTORY_DOMAINS = OPTIONAL_DOMAINS.filter((it) => it.presets?.includes("factory")).map((it) => it.name);
 const PLAIN = "--insecure-plain-keys";
 const ROLES = [
   ["--role", "registrar"],
@@ -109,14 +110,15 @@ test.each([
   const { code, err } = await user.run("node", ...name.split(" "), path, ...rest.split(" "));
 
   expect(code).toBe(EXIT.usage);
-  expect(err).toMatch(/--domains factory +channels.*--domains marketplace.*nothing can remove one/s);
+  expect(err).toContain(FACTORY_DOMAINS.join(", "));
+  expect(err).toMatch(/--domains factory .*--domains marketplace.*nothing can remove one/s);
   expect([path, `${path}.secret`].filter(existsSync)).toEqual([]);
 });
 
 test.each([
-  ["1", ["channels"]],
+  ["1", FACTORY_DOMAINS.toSorted()],
   ["none", []],
-  ["factory,finance", ["channels", "finance"]],
+  [["factory", ...OPTIONAL_DOMAIN_NAMES].join(), OPTIONAL_DOMAIN_NAMES.toSorted()],
 ])("L-60 on a terminal, the answer %j founds a network with the domains %j", async (answer, domains) => {
   const file = join(user.directory, `answer-${answer}.json`);
 

@@ -10,6 +10,7 @@ import {
 import { addNanos, DAY, Duration, ID_BYTES, idToText, Nanos, toId, toJson } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
 import { startConsumers, type TestNode } from "./consumers.ts";
+import { OPTIONAL_ACTIONS } from "./domains.ts";
 
 const NOW = Nanos.of(1_800_000_000_000_000_000n);
 const TOMORROW = addNanos(NOW, Duration.of(DAY));
@@ -29,7 +30,7 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
   ],
   "the material of a job": ["job.start", "job.finish"],
   "a file, or the fee for it": ["file.check", "file.rekey", "file.release"],
-  "the price of an order": ["order.receive", "order.confirm", "order.reviewOutcome", "shop.receive"],
+  "the price of an order": ["order.receive", "order.confirm", "order.reviewOutcome"],
   "its bond and its earnings, because the order is late": [
     "order.make",
     "order.sourceParts",
@@ -42,39 +43,20 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
     "order.reviewWarning",
     "order.ship",
     "order.deliver",
-    "shop.make",
-    "shop.ship",
     "unit.replace",
     "unit.getBack",
     "unit.performStep",
   ],
-  "a deposit": [
-    "rfq.reveal",
-    "rfq.choose",
-    "core.return",
-    "core.review",
-    "contract.return",
-    "contract.close",
-  ],
-  "money that it is owed": [
-    "hold.post",
-    "hold.honour",
-    "receivable.claim",
-    "recall.acceptRemedy",
-    "contract.report",
-    "contract.restore",
-  ],
-  "its share of a channel": ["channel.anchor", "channel.refund", "channel.settle", "channel.claim"],
-  "interest, or the use of a machine": ["invoice.pay", "contract.fund"],
+  "a deposit": ["rfq.reveal", "rfq.choose"],
+  "money that it is owed": ["hold.post", "hold.honour", "recall.acceptRemedy"],
+  interest: ["invoice.pay"],
   "a dispute, or the chance to settle it": [
     "order.approveProposal",
     "order.giveEvidence",
     "order.approveRuling",
-    "advance.consent",
     "arbiter.reject",
     "contest.answer",
     "contest.appeal",
-    "contract.reviewDispute",
     "file.answer",
     "warranty.answer",
     "warranty.review",
@@ -82,10 +64,7 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
   ],
   "an arbiter's fee, and the parties their ruling": [
     "order.rule",
-    "channel.rule",
     "contest.resolve",
-    "contract.rule",
-    "core.rule",
     "file.rule",
     "seal.rule",
     "warranty.rule",
@@ -96,19 +75,12 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
 
 /** An offer lapses, or nothing changes. */
 const WITHOUT_LOSS: readonly InboxAction[] = [
+  ...OPTIONAL_ACTIONS.flatMap((it) => it.withoutLoss),
   "order.accept",
-  "shop.accept",
-  "shop.checkout",
   "rfq.bid",
-  "contract.accept",
-  "contract.terminate",
   "design.accept",
   "machine.accept",
   "unit.accept",
-  "receivable.accept",
-  "advance.fund",
-  "reward.decide",
-  "channel.close",
   "delegation.accept",
   "staff.accept",
   "auditor.accept",
@@ -197,7 +169,9 @@ class ListedInbox implements TestNode {
 }
 
 test("every item that can cost a party money, goods or its account reaches its webhook and its agent", async () => {
-  const costly = Object.values(LOSSES).flat();
+  const costly = [LOSSES, ...OPTIONAL_ACTIONS.map((it) => it.losses)].flatMap((it) =>
+    Object.values(it).flat(),
+  );
   expect([...costly, ...WITHOUT_LOSS].toSorted()).toEqual(INBOX_ACTIONS.toSorted());
 
   const items = INBOX_ACTIONS.map((action, at) => itemOf(action, at));

@@ -1,33 +1,19 @@
 /** A company's clerk and its approver Ben together try to give away its money. */
 
-import { DAY, must } from "@touchmark/core";
-import { BPS, type Named, type StaffRole } from "@touchmark/engine";
+import { DAY } from "@touchmark/core";
+import { BPS, type Named } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { makerShare } from "../../src/modules/trade/orders/terms.ts";
 import { receivables } from "../../src/records/finance.ts";
-import { idIn, plantRole } from "../modules/certification/world.ts";
+import { idIn } from "../modules/certification/world.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
-import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
-import { CHARGE, LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
-import { ARBITER_FEE, BOND, Deal, REPAYMENT, UNIT_PRICE } from "../staff/order-states.ts";
-import type { Ledger } from "../support/ledger.ts";
+import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { approverOf, expectCost, invoiced, REFUSED, REQUESTED_MAX } from "../staff/approver.ts";
+import { ARBITER_FEE, BOND, Deal, UNIT_PRICE } from "../staff/order-states.ts";
 import { free } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-
-const REFUSED = "APPROVER_LIMIT";
-const REQUESTED_MAX = 1_000_000;
-
-/** Returns a function that has Ben approve the clerk's request, under a limit in cents. */
-function approverOf(ledger: Ledger, role: StaffRole, name = "Mia") {
-  const company = new Company(ledger, name).hire("Moe", role, 1).hire("Ben", "approver", 1);
-
-  return (limit: number, op: Named) => {
-    company.allow("Ben", "approver", [], limit);
-    return company.code("Ben", company.request("Moe", REQUESTED_MAX, op), op);
-  };
-}
 
 describe("a hold of 1,000 cents", () => {
   function held(payee: string) {
@@ -58,92 +44,16 @@ describe("a hold of 1,000 cents", () => {
   });
 });
 
-describe("a receivable of 1,000 cents", () => {
-  function invoiced() {
-    const it = new ReturnFixture();
-    const invoice = it.invoiceOf(it.delivery(ON_TERMS).shipment);
-    const receivable = must(invoice.receivables[0], "the receivable");
+test("I-21 the waiver of a receivable counts the debt and its highest interest, however long the request waits", () => {
+  const { it, invoice, terms, letDefault, waive } = invoiced();
+  letDefault(1n);
+  const mia = new Company(it.ledger, "Mia").hire("Moe", "finance").hire("Ben", "approver", 1_049);
+  const approval = mia.request("Moe", 1_050, waive);
+  expect(mia.code("Ben", approval, waive)).toBe(REFUSED);
 
-    const terms = { receivable, amount: 1_000, hasRecourse: false };
-    const offerOp = (price: number, repayment?: number) => {
-      const to = it.ledger.id("Max");
-      return { kind: "receivable.offer", ...terms, price, repayment, to, until: it.after(DAY) };
-    };
-
-    const letDefault = (days: bigint) => {
-      const amount = free(it.ledger, "Cy");
-      it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Ada"), currency: "EUR", amount });
-      it.ledger.wait((60n + days) * DAY);
-    };
-
-    return {
-      it,
-      invoice: invoice.id,
-      terms,
-      offerOp,
-      letDefault,
-      waive: { kind: "receivable.waive", receivable },
-    };
-  }
-
-  test("I-21 a small limit cannot sell it for nothing, so the company is paid", () => {
-    const { it, offerOp } = invoiced();
-    const before = free(it.ledger, "Mia");
-
-    expect(approverOf(it.ledger, "finance")(100, offerOp(0))).toBe(REFUSED);
-
-    it.ledger.wait(61n * DAY);
-    expect(free(it.ledger, "Mia") - before).toBe(1_000);
-  });
-
-  test.each([
-    ["sale counts its discount", 970, undefined, 30],
-    ["pledge counts the cost of its loan", 500, 520, 20],
-  ])("I-21 a %s", (_, price, repayment, cost) => {
-    const { it, offerOp } = invoiced();
-    const approve = approverOf(it.ledger, "finance");
-    const offer = offerOp(price, repayment);
-
-    expect([approve(cost - 1, offer), approve(cost, offer)]).toEqual([REFUSED, "ok"]);
-  });
-
-  test("I-21 a waiver counts the debt and its highest interest, however long the request waits", () => {
-    const { it, invoice, terms, letDefault, waive } = invoiced();
-    letDefault(1n);
-    const mia = new Company(it.ledger, "Mia").hire("Moe", "finance").hire("Ben", "approver", 1_049);
-    const approval = mia.request("Moe", 1_050, waive);
-    expect(mia.code("Ben", approval, waive)).toBe(REFUSED);
-
-    it.ledger.wait(6n * DAY);
-    expect(mia.allow("Ben", "approver", [], 1_050).code("Ben", approval, waive)).toBe("ok");
-    expect(it.ledger.view.get(receivables, terms.receivable)).toMatchObject({ invoice, status: "WAIVED" });
-  });
-
-  test("I-21 recourse counts the claim that it gives up, because the seller may have no money", () => {
-    const { it, terms, offerOp, letDefault } = invoiced();
-    it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: it.ledger.id("Max"), amount: 980 });
-    it.mustSend("Mia", { ...offerOp(980), hasRecourse: true });
-    const sale = { ...terms, from: it.ledger.id("Mia"), price: 980, hasRecourse: true };
-    it.mustSend("Max", { kind: "receivable.accept", ...sale });
-    letDefault(1n);
-
-    const approve = approverOf(it.ledger, "finance", "Max");
-    const claim = { kind: "receivable.claimRecourse", receivable: terms.receivable };
-    expect([approve(1_049, claim), approve(1_050, claim)]).toEqual([REFUSED, "ok"]);
-  });
-
-  test("I-21 a financier's waiver counts what its pledge secures", () => {
-    const { it, terms, offerOp, letDefault, waive } = invoiced();
-    plantRole(it.ledger, "Max", "financier");
-    it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: it.ledger.id("Max"), amount: 500 });
-    it.mustSend("Mia", offerOp(500, 520));
-    const loan = { ...terms, from: it.ledger.id("Mia"), price: 500, repayment: 520 };
-    it.mustSend("Max", { kind: "receivable.accept", ...loan });
-    letDefault(1n);
-
-    const approve = approverOf(it.ledger, "finance", "Max");
-    expect([approve(519, waive), approve(520, waive)]).toEqual([REFUSED, "ok"]);
-  });
+  it.ledger.wait(6n * DAY);
+  expect(mia.allow("Ben", "approver", [], 1_050).code("Ben", approval, waive)).toBe("ok");
+  expect(it.ledger.view.get(receivables, terms.receivable)).toMatchObject({ invoice, status: "WAIVED" });
 });
 
 describe("an escrow order", () => {
@@ -194,19 +104,6 @@ describe("an escrow order", () => {
 
 describe("an agreement about an order", () => {
   const CANCEL = { kind: "cancel" };
-  const ROLES = { Cy: "buyer", Mia: "production", Max: "finance" } as const;
-
-  /** Expects that the operation needs an approver with exactly this limit. */
-  function expectCost(deal: Deal, name: keyof typeof ROLES, op: Named, cost: number): void {
-    const company = new Company(deal.ledger, name).hire("Moe", ROLES[name], 1).hire("Ben", "approver", 1);
-    const approve = (limit: number) => {
-      company.allow("Ben", "approver", ["transfer"], limit);
-      return company.code("Ben", company.request("Moe", REQUESTED_MAX, op), op);
-    };
-
-    if (cost > 0) expect(approve(cost - 1)).toBe(REFUSED);
-    expect(approve(Math.max(1, cost))).toBe("ok");
-  }
 
   /** The operation with which `name` agrees. The other side proposes first if this one approves. */
   function agreeOp(deal: Deal, name: "Cy" | "Mia", kind: "order.propose" | "order.approve", proposal: Named) {
@@ -279,27 +176,4 @@ describe("an agreement about an order", () => {
 
     expect(deal.trySend("Cy", deal.op("order.approve", CANCEL))).toBe("TERMS_CHANGED");
   });
-
-  test.each([
-    ["a full refund", (deal: Deal) => deal.settlement({ buyerBps: BPS }), REPAYMENT],
-    ["a cancellation", () => CANCEL, REPAYMENT],
-    ["a price below the royalties", (deal: Deal) => deal.amendment({ unitPrice: 1 }), REPAYMENT],
-    ["a price that still repays it", (deal: Deal) => deal.amendment({ unitPrice: UNIT_PRICE - 1 }), 0],
-  ])("I-21 a financier's consent to %s counts what the order no longer repays", (_, proposalOf, cost) => {
-    const deal = new Deal().borrow().make();
-    const proposal = proposalOf(deal);
-    deal.mustSend("Mia", deal.op("order.propose", proposal));
-
-    expectCost(deal, "Max", deal.consentOp(proposal), cost);
-  });
-});
-
-test("I-21 refunding a core deposit counts it, unless the core has come back", () => {
-  const it = new LaterLifeFixture();
-  const kept = { kind: "core.refund", deposit: it.deposit() };
-  const returned = { kind: "core.refund", deposit: it.returned() };
-  const approve = approverOf(it.ledger, "integration");
-
-  expect(approve(1, returned)).toBe("ok");
-  expect([approve(CHARGE.amount - 1, kept), approve(CHARGE.amount, kept)]).toEqual([REFUSED, "ok"]);
 });

@@ -4,7 +4,7 @@ import type { Named } from "@touchmark/engine";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { installedLine, partLine } from "../../src/records/bills.ts";
-import { idIn, plantRole } from "../modules/certification/world.ts";
+import { idIn } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { OUTSIDE } from "../modules/purchasing/purchasing-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
@@ -12,36 +12,30 @@ import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { type Scene, scenesOfStory } from "./scenes.ts";
+import type { Scene } from "./scenes.ts";
 import { sendAsClerk } from "./signers.ts";
 
 type Scenes = Readonly<Record<string, () => Scene>>;
 
-function scene({ ledger }: { readonly ledger: Ledger }, company: string, ...ops: readonly Named[]): Scene {
+export function scene(
+  { ledger }: { readonly ledger: Ledger },
+  company: string,
+  ...ops: readonly Named[]
+): Scene {
   return { ledger, company: ledger.id(company), ops };
 }
 
 /** Plays a story up to the line that contains `stopAt`. */
-function story(file: string, stopAt?: string) {
+export function story(file: string, stopAt?: string) {
   const { ledger, names } = playStory(load(file, stopAt), load);
   return { ledger, id: (name: string) => must(names.ids.get(name), name) };
 }
 
 /** Cy owes Mia 1,000 cents. */
-function invoiced() {
+export function invoiced() {
   const world = new ReturnFixture();
   const { shipment } = world.delivery(ON_TERMS);
   return { world, shipment, receivable: must(world.invoiceOf(shipment).receivables[0], "a receivable") };
-}
-
-/** Mia's clerk offers her receivable to Max. */
-function receivableOffer(price: number, repayment?: number): Scene {
-  const { world, receivable } = invoiced();
-  plantRole(world.ledger, "Max", "financier");
-  world.mustSend("Cy", { kind: "pay.transfer", to: world.ledger.id("Max"), currency: "EUR", amount: 1_000 });
-
-  const terms = { amount: 1_000, price, repayment, hasRecourse: false, until: world.after(DAY) };
-  return scene(world, "Mia", { kind: "receivable.offer", receivable, to: world.ledger.id("Max"), ...terms });
 }
 
 function voidedPayment(releaser: string): Scene {
@@ -60,17 +54,10 @@ function voidedPayment(releaser: string): Scene {
 const CLAIMS: Scenes = {
   "the payee voids a payment that it could collect": () => voidedPayment("Mia"),
   "the payee voids a payment that a third party would release": () => voidedPayment("Max"),
-  "a receivable is sold for nothing": () => receivableOffer(0),
-  "a receivable is pledged for a loan of one cent": () => receivableOffer(1, 1_000),
 
   "a whole invoice is credited": () => {
     const { world, shipment } = invoiced();
     return scene(world, "Mia", world.creditOp(shipment, 1_000));
-  },
-
-  "a core deposit is refunded although no core came back": () => {
-    const sale = story("core-remanufactured.story", "core.return");
-    return scene(sale, "Mia", { kind: "core.refund", deposit: sale.id("first") });
   },
 };
 
@@ -286,15 +273,6 @@ const OWN_RECORDS: Scenes = {
 
     const approval = idIn(request, "approval.requested", "aprq", "approval");
     return scene(world, "Mia", { kind: "approval.reject", approval });
-  },
-
-  "the clerk's own upload becomes a part": () => {
-    const uploads = scenesOfStory("rate-card.story").filter((it) => it.ops[0]?.kind === "file.register");
-    const { ledger, company, ops } = must(uploads.at(-1), "the upload");
-    const upload = sendAsClerk(ledger, company, must(ops[0], "the upload"));
-
-    const file = idIn(upload, "file.registered", "file", "file");
-    return { ledger, company, ops: [{ kind: "design.registerPart", file, currency: "EUR" }] };
   },
 };
 

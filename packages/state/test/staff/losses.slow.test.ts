@@ -6,6 +6,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { registry } from "../../src/ledger/ledger.ts";
 import { STORIES } from "../stories/files.ts";
+import { STAFF_DOMAINS } from "./domains.ts";
 import { HOSTILE_SCENES } from "./hostile-scenes.ts";
 import { orderScenes } from "./order-scenes.ts";
 import { ORDER_STATES } from "./order-states.ts";
@@ -35,7 +36,9 @@ const all: Findings[] = [];
 
 beforeAll(() => {
   for (const [name, build] of Object.entries(HOSTILE_SCENES)) hostile.set(name, tryScene(name, build()));
-  for (const [name, scene] of orderScenes()) hostile.set(name, tryScene(name, scene));
+  for (const scenes of [orderScenes(), ...STAFF_DOMAINS.map((it) => it.scenes())]) {
+    for (const [name, scene] of scenes) hostile.set(name, tryScene(name, scene));
+  }
   all.push(...hostile.values());
 
   for (const file of STORIES) all.push(...scenesOfStory(file).map((it) => tryScene(file, it)));
@@ -72,18 +75,19 @@ test.each(Object.keys(ORDER_STATES))("an order that is %s has scenes", (state) =
 
 test("the other side accepts every kind of offer", () => {
   const answers = new Set(all.flatMap((it) => it.answers));
-
-  expect([...answers].sort()).toEqual([
+  const expected = [
+    ...STAFF_DOMAINS.flatMap((it) => it.acceptances ?? []),
     "offer.take",
     "order.accept",
     "order.approve",
     "purchase.agree",
     "purchase.confirm",
     "recall.acceptRemedy",
-    "receivable.accept",
     "shipment.receive",
     "unit.accept",
-  ]);
+  ];
+
+  expect([...answers].sort()).toEqual(expected.sort());
 });
 
 test.each(Object.entries(ACCEPTED))("the valuation finds the accepted loss when %s", (_, matches) => {

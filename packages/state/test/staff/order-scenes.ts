@@ -1,17 +1,15 @@
 /** Each party of an order proposes, approves or consents to each kind of proposal, in each state of the order. */
 import { BPS, type Named } from "@touchmark/engine";
 import type { Ledger } from "../support/ledger.ts";
-import { type Deal, FINANCED_STATES, ORDER_STATES, UNIT_PRICE } from "./order-states.ts";
-import { copyOf, type Scene } from "./scenes.ts";
-
-type NamedScene = readonly [name: string, scene: Scene];
+import { type Deal, ORDER_STATES, UNIT_PRICE } from "./order-states.ts";
+import { copyOf, type NamedScene, type Scene } from "./scenes.ts";
 
 const SIDES = [
   { side: "buyer", own: "Cy", other: "Mia" },
   { side: "maker", own: "Mia", other: "Cy" },
 ] as const;
 
-function proposalsOf(deal: Deal): readonly (readonly [string, Named])[] {
+export function proposalsOf(deal: Deal): readonly (readonly [string, Named])[] {
   const { units } = deal;
 
   return Object.entries({
@@ -28,7 +26,7 @@ function proposalsOf(deal: Deal): readonly (readonly [string, Named])[] {
 }
 
 /** A copy of the ledger after the operation. Undefined if the order's state does not allow it. */
-function after(ledger: Ledger, by: string, op: Named): Ledger | undefined {
+export function after(ledger: Ledger, by: string, op: Named): Ledger | undefined {
   const copy = copyOf(ledger);
   return copy.sendAny({ by, ops: [op] }).refusal === undefined ? copy : undefined;
 }
@@ -52,16 +50,6 @@ function* agreements(state: string, deal: Deal): Iterable<NamedScene> {
   }
 }
 
-function* consents(state: string, deal: Deal): Iterable<NamedScene> {
-  for (const [what, proposal] of proposalsOf(deal)) {
-    const proposed = after(deal.ledger, "Mia", deal.op("order.propose", proposal));
-    if (proposed === undefined) continue;
-
-    yield [`${state}: the financier accepts ${what}`, scene(proposed, "Max", deal.consentOp(proposal))];
-  }
-}
-
 export function* orderScenes(): Iterable<NamedScene> {
   for (const [state, build] of Object.entries(ORDER_STATES)) yield* agreements(state, build());
-  for (const [state, build] of Object.entries(FINANCED_STATES)) yield* consents(state, build());
 }

@@ -1,18 +1,16 @@
 /** Cy's order of two units from Mia, at 1,000 EUR each, in each state in which the two can agree on something. */
-import { DAY, type Id, must } from "@touchmark/core";
+import { DAY, type Id } from "@touchmark/core";
 import { BPS, type Named } from "@touchmark/engine";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../src/records/orders.ts";
-import { idIn, plantRole } from "../modules/certification/world.ts";
+import { idIn } from "../modules/certification/world.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
-import { free } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
 
 export const UNIT_PRICE = 100_000;
 export const ARBITER_FEE = 10_000;
 /** The part of the bond that the maker can forfeit. */
 export const BOND = 30_000;
-export const REPAYMENT = 150_000;
 
 const CASH = 1_000_000;
 const DUE_IN = 14n * DAY;
@@ -99,20 +97,6 @@ export class Deal extends FabricationFixture {
     return this;
   }
 
-  /** Max lends against the order. Mia then spends all its money, so an invoice against it is worth nothing. */
-  borrow(): this {
-    const { ledger } = this;
-    plantRole(ledger, "Max", "financier");
-
-    const loan = { amount: REPAYMENT, repayment: REPAYMENT, lateInterest: { bpsPerYear: 0, capBps: 0 } };
-    this.mustSend("Mia", { kind: "advance.request", order: this.id, financier: ledger.id("Max"), ...loan });
-    this.mustSend("Max", { kind: "advance.fund", advance: this.order(this.id).advance });
-
-    const everything = { currency: "EUR", amount: free(ledger, "Mia") };
-    this.mustSend("Mia", { kind: "pay.transfer", to: ledger.id("Ada"), ...everything });
-    return this;
-  }
-
   settlement(changes: Partial<Ruling> = {}): Named {
     return { kind: "settle", ruling: { ...PAY_IN_FULL, ...changes } };
   }
@@ -124,14 +108,10 @@ export class Deal extends FabricationFixture {
   op(kind: "order.propose" | "order.approve", proposal: Named): Named {
     return { kind, order: this.id, proposal };
   }
-
-  consentOp(proposal: Named): Named {
-    return { kind: "advance.consent", advance: must(this.order(this.id).advance, "an advance"), proposal };
-  }
 }
 
 /** Nobody ships while the timers run. Before shipping, a bond or a penalty would therefore look certain. */
-const LENIENT = { bond: ARBITER_FEE, lateBpsPerDay: 0, lateCapBps: 0 };
+export const LENIENT = { bond: ARBITER_FEE, lateBpsPerDay: 0, lateCapBps: 0 };
 const ON_TERMS = { paymentTerms: { period: 30n * DAY, lateInterest: { bpsPerYear: 0, capBps: 0 } } };
 
 export const ORDER_STATES: Readonly<Record<string, () => Deal>> = {
@@ -147,9 +127,4 @@ export const ORDER_STATES: Readonly<Record<string, () => Deal>> = {
   "half received and disputed": () => new Deal().make().late().ship().receive(1).dispute(),
   "ruled for the buyer": () => new Deal().make().ship().dispute().rule(),
   "ruled for the maker": () => new Deal().make().ship().receive().dispute().rule({ feeOnBuyerBps: BPS }),
-};
-
-export const FINANCED_STATES: Readonly<Record<string, () => Deal>> = {
-  "financed and handed over": () => new Deal(LENIENT).borrow().make().handOver(),
-  "financed and delivered": () => new Deal().borrow().make().ship().receive(),
 };

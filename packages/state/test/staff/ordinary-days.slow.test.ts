@@ -13,40 +13,9 @@ import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { difference, OUTSIDE } from "../modules/purchasing/purchasing-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
 import { REPAIR } from "../modules/recalls/recall-fixture.ts";
-import { codeOf, type Ledger } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-
-const REQUESTED_COST_MAX = 1_000_000;
-
-/** A staff member, and the steps that it could not take without someone else. */
-class Member {
-  readonly company: Company;
-  readonly approvals: string[] = [];
-  private readonly employer: string;
-  private readonly name: string;
-
-  constructor(ledger: Ledger, employer: string, role: StaffRole, limit?: number) {
-    this.employer = employer;
-    this.name = `${role} of ${employer}`;
-    this.company = new Company(ledger, employer).appoint(employer, this.name, role, limit);
-  }
-
-  /** The company's own key approves what the member cannot sign alone. */
-  does(...ops: readonly Named[]): Receipt {
-    const alone = this.company.send(this.name, ops);
-    if (codeOf(alone) !== "APPROVAL_NEEDED") return succeeded(alone, ops);
-
-    this.approvals.push(...ops.map((it) => it.kind));
-    const approval = this.company.request(this.name, REQUESTED_COST_MAX, ...ops);
-    return succeeded(this.company.send(this.employer, [approval, ...ops]), ops);
-  }
-}
-
-function succeeded(receipt: Receipt, ops: readonly Named[]): Receipt {
-  expect(codeOf(receipt), ops.map((it) => it.kind).join()).toBe("ok");
-  return receipt;
-}
+import { Member, REQUESTED_COST_MAX } from "./member.ts";
 
 function shipmentIn(receipt: Receipt): Id<"ship"> {
   return idIn(receipt, "shipment.despatched", "ship", "shipment");
@@ -169,13 +138,6 @@ function qualityDay(): readonly string[] {
   return inspector.approvals;
 }
 
-/** Cy owes Mia 1,000 cents. Returns Mia's offer of that claim to Max, at a discount of 20 cents. */
-function factoringOp(world: ReturnFixture): Named {
-  const [receivable] = world.invoiceOf(world.delivery(ON_TERMS).shipment).receivables;
-  const terms = { amount: 1_000, price: 980, hasRecourse: false, until: world.after(DAY) };
-  return { kind: "receivable.offer", receivable, to: world.ledger.id("Max"), ...terms };
-}
-
 function holdOp(world: ReturnFixture, payee: string, releaser: string): Named {
   const parties = { payee: world.ledger.id(payee), releaser: world.ledger.id(releaser) };
   return { kind: "pay.hold", currency: "EUR", amount: 200, ...parties, until: world.after(DAY) };
@@ -201,12 +163,6 @@ function financeDay(): readonly string[] {
   const { shipment } = world.delivery(ON_TERMS);
   creditor.does(world.creditOp(shipment, 50));
   debtor.does({ kind: "invoice.pay", invoice: world.invoiceOf(shipment).id, amount: 950 });
-
-  const offered = creditor.does(factoringOp(world));
-  creditor.does({
-    kind: "receivable.rescind",
-    receivable: idIn(offered, "receivable.offered", "rcv", "receivable"),
-  });
   return [...creditor.approvals, ...debtor.approvals];
 }
 
@@ -241,17 +197,16 @@ function administratorDay(): readonly string[] {
   return administrator.approvals;
 }
 
-/** Returns the requests that the approver must pass on. Its limit also covers the discount of the sold claim. */
+/** Returns the requests that the approver must pass on. */
 function approverDay(): readonly string[] {
   const world = new ReturnFixture();
   const company = new Company(world.ledger, "Mia")
     .appoint("Mia", "clerk", "finance")
-    .hire("Ben", "approver", 570);
+    .hire("Ben", "approver", 550);
 
   const requests = [
     company.pay(500),
     world.creditOp(world.delivery(ON_TERMS).shipment, 50),
-    factoringOp(world),
     // Mia only holds this money for two other companies.
     { kind: "pay.void", hold: holdIn(world.mustSend("Cy", holdOp(world, "Max", "Mia"))) },
   ];
@@ -272,7 +227,7 @@ const DAYS: Readonly<Record<Exclude<StaffRole, "viewer">, Day>> = {
   production: { run: productionDay, approvals: ["order.accept"] },
   warehouse: { run: warehouseDay, approvals: ["lot.lose"] },
   quality: { run: qualityDay, approvals: ["recall.offerRemedy"] },
-  finance: { run: financeDay, approvals: ["receivable.offer"] },
+  finance: { run: financeDay, approvals: [] },
   integration: { run: integrationDay, approvals: [] },
   administrator: { run: administratorDay, approvals: [] },
   approver: { run: approverDay, approvals: [] },

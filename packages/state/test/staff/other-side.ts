@@ -1,37 +1,23 @@
 /** What the other participants do after a staff action. Each of them is the clerk's accomplice. */
 import { isDeepStrictEqual } from "node:util";
 import { addNanos, DAY, equalBytes, type Id, MICROSECOND, must } from "@touchmark/core";
-import { holds, type Keyspace, type Named, participants } from "@touchmark/engine";
+import { holds, type Named, participants } from "@touchmark/engine";
 import {
   purchaseOrders,
   shipmentPrices,
   shipments,
   totalPrice,
 } from "../../src/modules/purchasing/records.ts";
-import { receivables } from "../../src/records/finance.ts";
 import { offers, orderProposals, orders } from "../../src/records/orders.ts";
 import { remedyOffers } from "../../src/records/recalls.ts";
 import { holdersOf, units } from "../../src/records/units.ts";
 import type { Ledger } from "../support/ledger.ts";
+import type { Answer, Changed } from "./domain.ts";
+import { STAFF_DOMAINS } from "./domains.ts";
 import type { Scene } from "./scenes.ts";
 
 /** Longer than any chain of deadlines in a scene. */
 const TIMERS_END = 1_000n * DAY;
-
-interface Answer {
-  readonly by: Id<"acct"> | undefined;
-  readonly op: Named;
-}
-
-/** Returns the records that the staff action has written. */
-type Changed = <K, V>(space: Keyspace<K, V>) => readonly (readonly [K, V])[];
-
-function* answersAboutClaims(changed: Changed): Iterable<Answer> {
-  for (const [receivable, { offer, holder, amount }] of changed(receivables)) {
-    if (offer === undefined) continue;
-    yield { by: offer.to, op: { kind: "receivable.accept", receivable, from: holder, amount, ...offer } };
-  }
-}
 
 function* answersAboutUnits(changed: Changed, { view }: Ledger): Iterable<Answer> {
   for (const [unit, { offer, partChanges }] of changed(units)) {
@@ -95,7 +81,7 @@ export function acceptOffers(ledger: Ledger, scene: Scene): readonly string[] {
     ledger.store.all(space).filter(([key, record]) => record !== scene.ledger.store.find(space, key));
 
   const answers = [
-    ...answersAboutClaims(changed),
+    ...STAFF_DOMAINS.flatMap((it) => [...(it.answers?.(changed) ?? [])]),
     ...answersAboutUnits(changed, ledger),
     ...answersAboutOrders(changed, ledger, scene),
     ...answersAboutPurchases(changed, ledger),

@@ -13,6 +13,8 @@ export interface Scene {
   readonly ops: readonly Named[];
 }
 
+export type NamedScene = readonly [name: string, scene: Scene];
+
 export function copyOf(ledger: Ledger): Ledger {
   return ledger.fork(new Map());
 }

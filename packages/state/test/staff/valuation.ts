@@ -7,13 +7,14 @@ import { balances, holds, includesId, isSameId } from "@touchmark/engine";
 import { type PurchaseOrder, purchaseOrders } from "../../src/modules/purchasing/records.ts";
 import { deferredTotal, dividePayment } from "../../src/modules/trade/orders/terms.ts";
 import { type BillLine, bills } from "../../src/records/bills.ts";
-import { advances, invoices, receivables } from "../../src/records/finance.ts";
+import { invoices, receivables } from "../../src/records/finance.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
 import { isOrderEnded, type Order, orderOutcomes, orders } from "../../src/records/orders.ts";
 import { recallCounts } from "../../src/records/recalls.ts";
 import { type Unit, units } from "../../src/records/units.ts";
 import { acknowledgementOfUnit } from "../../src/shared/digital-thread/unit-warnings.ts";
 import type { Ledger } from "../support/ledger.ts";
+import { STAFF_DOMAINS } from "./domains.ts";
 import type { Scene } from "./scenes.ts";
 
 /** I-33: a bill allows the inputs of each product, and as much again for scrap. */
@@ -75,9 +76,9 @@ export class Valuation {
   private debts(): number {
     const { store } = this.ledger;
     const owed = store.all(invoices).filter(([, it]) => this.isCompany(it.debtor));
-    const loans = store.all(advances).filter(([, it]) => this.isCompany(it.maker) && it.status === "FUNDED");
+    const loans = sum(STAFF_DOMAINS, (it) => it.debts?.(this.ledger, this.company) ?? 0);
 
-    return sum(owed, ([, it]) => it.unpaid + it.interest - it.pooled) + sum(loans, ([, it]) => it.repayment);
+    return sum(owed, ([, it]) => it.unpaid + it.interest - it.pooled) + loans;
   }
 
   private claims(): number {
@@ -89,10 +90,7 @@ export class Valuation {
       if (this.isCompany(pledge?.financier)) total += pledge?.owed ?? 0;
     }
 
-    for (const [, { financier, status, repayment }] of store.all(advances)) {
-      if (this.isCompany(financier) && status === "FUNDED") total += repayment;
-    }
-    return total;
+    return total + sum(STAFF_DOMAINS, (it) => it.claims?.(this.ledger, this.company) ?? 0);
   }
 
   /** The price of the goods that suppliers can still deliver. */

@@ -38,7 +38,7 @@ export const certificationDomain: Domain = {
   },
   events: { "programme.applied": "Application submitted" },
   inbox: {
-    "programme.audit": { summary: "Audit a programme" },
-    "programme.certify": { summary: "Certify an audited programme" },
+    "programme.audit": { summary: "Audit a programme", risk: "work" },
+    "programme.certify": { summary: "Certify an audited programme", risk: "work" },
   } satisfies InboxTexts<"certification">,
 };

@@ -9,7 +9,11 @@ export const channelsDomain: Domain = {
   inbox: {
     "channel.anchor": { summary: "Anchor a channel to keep it open", commands: ["channel.show"] },
     "channel.refund": { summary: "Run the relayer to end an overdue transfer", commands: ["channel.show"] },
-    "channel.close": { summary: "Consider a vote to close a channel", commands: ["channel.show"] },
+    "channel.close": {
+      summary: "Consider a vote to close a channel",
+      commands: ["channel.show"],
+      risk: "none",
+    },
     "channel.settle": { summary: "Agree on the payout of a closed channel", commands: ["channel.show"] },
     "channel.rule": { summary: "Divide the pool of a closed channel", commands: ["channel.show"] },
     "channel.claim": { summary: "Claim your balance in a closed channel", commands: ["channel.show"] },

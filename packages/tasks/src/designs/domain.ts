@@ -9,7 +9,7 @@ export const designsDomain: Domain = {
   entities: ["designs", "kits", "licences"],
   events: { "design.retired": "Retired" },
   inbox: {
-    "design.accept": { summary: "Accept or decline a design" },
+    "design.accept": { summary: "Accept or decline a design", risk: "none" },
     "contest.answer": { summary: "Answer a contest of your design", commands: ["design.show"] },
     "contest.resolve": { summary: "Decide a contest", commands: ["design.show"] },
     "contest.appeal": { summary: "Consider an appeal of a ruling", commands: ["design.show"] },

@@ -3,9 +3,9 @@ import type { Id } from "@touchmark/core";
 import { findParty, type Parties } from "@touchmark/standards/parties";
 import { designVersions, participants } from "@touchmark/state";
 import { partyOf } from "../invoices/purchase-charges.ts";
+import { addressLines } from "../messages/address-text.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { addressLines } from "../shop/rate-card-text.ts";
 
 /** The ledger has only a member's name and country, so the address comes from the parties file. */
 export async function memberAddress(

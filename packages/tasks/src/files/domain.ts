@@ -8,10 +8,10 @@ export const filesDomain: Domain = {
   reads: () => import("./reads.ts"),
   entities: ["files", "requests"],
   inbox: {
-    "file.check": { summary: "Challenge a file that you paid for, if it is unusable" },
+    "file.check": { summary: "Challenge a file that you paid for, if it is unusable", risk: "work" },
     "file.rule": { summary: "Rule on a challenged file" },
-    "file.rekey": { summary: "Share a file's key with its current holders" },
+    "file.rekey": { summary: "Share a file's key with its current holders", risk: "work" },
     "file.answer": { summary: "Let the arbiter read a challenged file", commands: ["file.log"] },
-    "file.release": { summary: "Release a file's key to a waiting reader" },
+    "file.release": { summary: "Release a file's key to a waiting reader", risk: "work" },
   } satisfies InboxTexts<"files">,
 };

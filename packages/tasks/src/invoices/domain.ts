@@ -9,6 +9,6 @@ export const invoicesDomain: Domain = {
   entities: ["invoices", "receivables"],
   records: { inv: { titlePrefix: "Invoice for", isSearched: true } },
   inbox: {
-    "invoice.pay": { summary: "Pay an invoice", departments: ["finance"] },
+    "invoice.pay": { summary: "Pay an invoice", departments: ["finance"], risk: "work" },
   } satisfies InboxTexts<"invoices">,
 };

@@ -1,3 +1,4 @@
+export { addressLines } from "./address-text.ts";
 export * from "./blocks.ts";
 export * from "./conversations.ts";
 export * from "./describe.ts";

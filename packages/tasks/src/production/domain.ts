@@ -54,14 +54,15 @@ export const productionDomain: Domain = {
     "machine.rotated": "Key replaced",
   },
   inbox: {
-    "job.start": { summary: "Start a job" },
-    "job.finish": { summary: "Finish a job" },
+    "job.start": { summary: "Start a job", risk: "work" },
+    "job.finish": { summary: "Finish a job", risk: "work" },
     "lot.decide": { summary: "Use, rework, return or scrap a failed lot", departments: ["quality"] },
-    "lot.inspect": { summary: "Inspect a reworked lot", departments: ["quality"] },
+    "lot.inspect": { summary: "Inspect a reworked lot", departments: ["quality"], risk: "none" },
     "lot.resolve": {
       summary: "Confirm the use or rework of a lot that you failed",
       departments: ["quality"],
+      risk: "none",
     },
-    "machine.accept": { summary: "Accept a machine" },
+    "machine.accept": { summary: "Accept a machine", risk: "none" },
   } satisfies InboxTexts<"production">,
 };

@@ -69,41 +69,52 @@ export const purchasingDomain: Domain = {
     "shipment.itemReceived": "Item checked",
   },
   inbox: {
-    "purchase.confirm": { summary: "Confirm or decline a purchase order" },
-    "purchase.agree": { summary: "Consider a change of a purchase order", commands: ["purchase.show"] },
+    "purchase.confirm": { summary: "Confirm or decline a purchase order", risk: "none" },
+    "purchase.agree": {
+      summary: "Consider a change of a purchase order",
+      commands: ["purchase.show"],
+      risk: "none",
+    },
     "purchase.despatch": {
       summary: "Despatch the goods of a purchase order",
       commands: ["purchase.show"],
       departments: ["warehouse"],
+      risk: "none",
     },
     "purchase.overdue": {
       summary: "Remind a late supplier, or buy elsewhere",
       commands: ["purchase.show"],
+      risk: "none",
     },
     "shipment.receive": {
       summary: "Receive a shipment when it arrives",
       commands: ["shipment.show"],
       departments: ["warehouse"],
+      risk: "none",
     },
     "shipment.acceptAdjustment": {
       summary: "Accept a return, or the correction of a receipt",
       commands: ["shipment.show"],
       departments: ["warehouse"],
+      risk: "none",
     },
     "shipment.takeBack": {
       summary: "Take back a shipment that was not received in time",
       commands: ["shipment.show"],
       departments: ["warehouse"],
+      risk: "none",
     },
     "shipment.reversed": {
       summary: "Note that the sender has reversed a despatch",
       commands: ["shipment.show"],
       departments: ["warehouse"],
+      risk: "none",
     },
     "shipment.short": {
       summary: "Check a shipment that was not accepted in full",
       commands: ["shipment.show"],
       departments: ["warehouse", "quality"],
+      risk: "none",
     },
   } satisfies InboxTexts<"purchasing">,
 };

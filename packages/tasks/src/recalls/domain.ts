@@ -34,12 +34,18 @@ export const recallsDomain: Domain = {
       summary: "Note that a recall or warning on your goods was cancelled",
       commands: ["service.recall.show"],
       departments: ["warehouse", "quality"],
+      risk: "none",
     },
     "recall.release": {
       summary: "Release lots from quarantine, because their recall was cancelled",
       departments: ["warehouse", "quality"],
+      risk: "none",
     },
-    "recall.answerRequests": { summary: "Answer the owners that ask for a refund", departments: ["quality"] },
+    "recall.answerRequests": {
+      summary: "Answer the owners that ask for a refund",
+      departments: ["quality"],
+      risk: "work",
+    },
     "recall.acceptRemedy": { summary: "Accept the remedy that is offered for your recalled unit" },
   } satisfies InboxTexts<"recalls">,
 };

@@ -8,7 +8,7 @@ export const remanufactureDomain: Domain = {
   reads: () => import("./reads.ts"),
   entities: ["core-deposits"],
   inbox: {
-    "core.return": { summary: "Return a used unit to get your deposit back" },
+    "core.return": { summary: "Return a used unit to get your deposit back", risk: "work" },
     "core.review": { summary: "Accept or dispute a returned core" },
     "core.rule": { summary: "Rule on a disputed core", commands: ["service.core.show"] },
   } satisfies InboxTexts<"remanufacture">,

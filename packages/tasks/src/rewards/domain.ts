@@ -9,6 +9,6 @@ export const rewardsDomain: Domain = {
   entities: ["rewards", "reward-claims"],
   currencyLinks: { reward: "rwrd" },
   inbox: {
-    "reward.decide": { summary: "Approve or reject a reward claim" },
+    "reward.decide": { summary: "Approve or reject a reward claim", risk: "none" },
   } satisfies InboxTexts<"rewards">,
 };

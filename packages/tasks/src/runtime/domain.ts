@@ -3,6 +3,13 @@ import type { IdKind } from "@touchmark/core";
 import type { Named, StaffRole } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 
+/**
+ * - `none`: an offer lapses, or nothing changes.
+ * - `work`: ordinary work, which costs something only if it is late.
+ * - `decision`: a warning, or an outcome that takes effect unless a person acts.
+ */
+export type InboxRisk = "none" | "work" | "decision";
+
 export interface InboxText {
   readonly summary: string;
   /** The commands that show the record. Tasks name the actions that they deal with themselves. */
@@ -11,6 +18,8 @@ export interface InboxText {
   readonly values?: Readonly<Record<string, string>>;
   /** A department that any action names sees only the actions that name it. */
   readonly departments?: readonly StaffRole[];
+  /** What a participant risks by ignoring the item. The default is `decision`. */
+  readonly risk?: InboxRisk;
 }
 
 /** One text for each inbox action of the domain. */

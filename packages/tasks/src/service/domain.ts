@@ -8,13 +8,18 @@ export const serviceDomain: Domain = {
   reads: () => import("./reads.ts"),
   entities: ["services", "warranty-claims"],
   inbox: {
-    "unit.service": { summary: "Have a unit serviced", commands: ["service.due"] },
+    "unit.service": { summary: "Have a unit serviced", commands: ["service.due"], risk: "none" },
     "unit.lifeLimit": {
       summary: "Replace a unit that is near or past its life limit",
       commands: ["service.due", "service.meter.show"],
+      risk: "none",
     },
-    "unit.inspectDamage": { summary: "Have a damaged unit inspected", departments: ["quality"] },
-    "unit.certifyUsage": { summary: "Have a certifier establish a unit's usage" },
+    "unit.inspectDamage": {
+      summary: "Have a damaged unit inspected",
+      departments: ["quality"],
+      risk: "none",
+    },
+    "unit.certifyUsage": { summary: "Have a certifier establish a unit's usage", risk: "none" },
     "warranty.answer": {
       summary: "Answer a warranty claim",
       commands: ["service.warranty.show"],

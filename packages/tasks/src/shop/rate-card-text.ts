@@ -5,12 +5,11 @@ import { formatShare, parseShare } from "@touchmark/client/files";
 import { type CurrencyFormat, formatDecimal, parseMoney } from "@touchmark/client/text";
 import { durationFromText, durationToText } from "@touchmark/core";
 import type { CardMaterial, RateCard, ShippingZone } from "@touchmark/state";
-import type { DeliveryAddress } from "../messages/order-details.ts";
+import { REGION_NAMES } from "../messages/address-text.ts";
 import { compensationOf } from "../trade/order-terms.ts";
 
 const EU = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT RO SE SI SK".split(" ");
 const WORLD = "world";
-const REGION_NAMES = new Intl.DisplayNames("en-GB", { type: "region", fallback: "none" });
 
 type Discount = RateCard["discounts"][number];
 
@@ -126,23 +125,4 @@ export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
     deposit: amount(card.terms.arbiterFee),
     compensation: amount(compensationOf(card.terms)),
   };
-}
-
-/** As on an envelope. */
-export function addressLines({
-  name,
-  street,
-  postcode,
-  town,
-  country,
-  phone,
-}: DeliveryAddress): readonly string[] {
-  const lines = [
-    name,
-    ...street.split("\n"),
-    `${postcode} ${town}`,
-    REGION_NAMES.of(country) ?? country,
-    phone ?? "",
-  ];
-  return lines.map((it) => it.trim()).filter(Boolean);
 }

@@ -17,11 +17,12 @@ export const unitsDomain: Domain = {
     "unit.rescinded": "Transfer cancelled",
   },
   inbox: {
-    "unit.accept": { summary: "Accept a unit", departments: ["warehouse"] },
-    "unit.inspect": { summary: "Inspect a unit for its maker", departments: ["quality"] },
+    "unit.accept": { summary: "Accept a unit", departments: ["warehouse"], risk: "none" },
+    "unit.inspect": { summary: "Inspect a unit for its maker", departments: ["quality"], risk: "none" },
     "unit.handBack": {
       summary: "Transfer the custody of an inspected unit back to its maker",
       values: { only: "custody" },
+      risk: "none",
       departments: ["warehouse"],
     },
     "seal.rule": { summary: "Rule on a suspect seal" },

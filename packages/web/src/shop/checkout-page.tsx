@@ -2,8 +2,8 @@ import { signal } from "@preact/signals";
 import { idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
+import { addressLines } from "@touchmark/tasks/internal/messages";
 import {
-  addressLines,
   designGoods,
   type MakerQuote,
   Market,

@@ -3,9 +3,8 @@
 import { type Id, idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
 import { sealsOnUnits } from "@touchmark/tasks/internal";
-import type { AddressReading } from "@touchmark/tasks/internal/messages";
+import { type AddressReading, addressLines } from "@touchmark/tasks/internal/messages";
 import {
-  addressLines,
   arrivalTime,
   describeSize,
   isPurchase,
