@@ -38,7 +38,8 @@ export const tradeDomain: Domain = {
     },
     "unit.performStep": {
       summary: "Perform a process step, and record it with its name as the summary",
-      values: { work: "process", risk: "work" },
+      values: { work: "process" },
+      risk: "work",
     },
     "unit.getBack": {
       summary: "Ask the holder of an inspected unit to hand it back",
