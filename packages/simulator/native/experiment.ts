@@ -133,9 +133,16 @@ export function conditionsOf(experiment: Experiment): Conditions {
 function readRegions(field: JsonField): readonly Region[] {
   const regions = field.list(1, SIZE_MAX, 'regions such as { "name": "Paris", "delaysMs": [1] }');
   return regions.map((region) => {
-    const { name, delaysMs } = region.object(["name", "delaysMs"]);
-    const delays = delaysMs.list(regions.length, regions.length, "delays, one to each region in their order");
-    return { name: name.text(), delaysMs: delays.map((it) => it.number(DELAY_MS_MIN, DELAY_MS_MAX)) };
+    const fields = region.object(["name", "delaysMs"]);
+    const delays = fields("delaysMs").list(
+      regions.length,
+      regions.length,
+      "delays, one to each region in their order",
+    );
+    return {
+      name: fields("name").text(),
+      delaysMs: delays.map((it) => it.number(DELAY_MS_MIN, DELAY_MS_MAX)),
+    };
   });
 }
 
@@ -163,15 +170,15 @@ function readRate(field: JsonField, durationMs: number): number {
 
 function readFault(field: JsonField, smallestSize: number, durationMs: number): ExperimentFault {
   const fields = field.object(["kind", "validators", "fromMs", "untilMs"]);
-  const kind = fields.kind.choice(["crash", "partition"] as const);
+  const kind = fields("kind").choice(["crash", "partition"] as const);
 
   const numbering = `Validators are numbered from 0, and the smallest cluster has ${smallestSize}.`;
-  const numbers = fields.validators.list(1, smallestSize, "validator numbers");
+  const numbers = fields("validators").list(1, smallestSize, "validator numbers");
   const validators = numbers.map((it) => it.integer(0, smallestSize - 1, numbering));
 
   const duration = `The load ends at ${durationMs} ms. For a longer run, raise "pairs".`;
-  const fromMs = fields.fromMs.number(0, durationMs, duration);
-  const untilMs = fields.untilMs.optional?.number(fromMs, durationMs, duration);
+  const fromMs = fields("fromMs").number(0, durationMs, duration);
+  const untilMs = fields("untilMs").optional?.number(fromMs, durationMs, duration);
   return { kind, validators: [...new Set(validators)], fromMs, untilMs };
 }
 
@@ -247,32 +254,33 @@ export async function readExperiment(pathOrExample: string, known = BUILT_IN_PRO
   const path = isExample ? join(EXAMPLES_DIRECTORY, `${pathOrExample}.json`) : pathOrExample;
   const fields = readJson(path).object(FIELDS);
 
-  const regions = readRegions(fields.regions);
+  const regions = readRegions(fields("regions"));
   const delays = delaysOf(regions);
-  const pairs = fields.pairs.optional?.integer(1, PAIRS_MAX) ?? PAIRS;
+  const pairs = fields("pairs").optional?.integer(1, PAIRS_MAX) ?? PAIRS;
   const durationMs = startOfPair(pairs, delays) / MILLIS;
-  const sizes = fields.validators.optional;
+  const sizes = fields("validators").optional;
   const validators = sizes === undefined ? SIZES : readIntegers(sizes, SIZE_MAX, SIZE_MIN, SIZE_MAX);
-  const faults = fields.faults.optional?.list(0, FAULTS_MAX, "faults") ?? [];
+  const faults = fields("faults").optional?.list(0, FAULTS_MAX, "faults") ?? [];
   const { transactionBytesMax } = defaultParams(SIZE_MIN);
 
   const experiment: Experiment = {
-    name: fields.name.optional?.text() ?? parse(path).name,
+    name: fields("name").optional?.text() ?? parse(path).name,
     regions,
-    jitterMs: fields.jitterMs.optional?.number(0, DELAY_MS_MAX) ?? defaultJitter(delays) / MILLIS,
-    lossPercent: fields.lossPercent.optional?.number(0, LOSS_PERCENT_MAX) ?? 0,
-    bandwidthMbps: fields.bandwidthMbps.optional?.number(MBPS_MIN, MBPS_MAX),
-    transactionsPerSecond: readRate(fields.transactionsPerSecond, durationMs),
-    transactionBytes: fields.transactionBytes.optional?.integer(1, transactionBytesMax) ?? TRANSACTION_BYTES,
+    jitterMs: fields("jitterMs").optional?.number(0, DELAY_MS_MAX) ?? defaultJitter(delays) / MILLIS,
+    lossPercent: fields("lossPercent").optional?.number(0, LOSS_PERCENT_MAX) ?? 0,
+    bandwidthMbps: fields("bandwidthMbps").optional?.number(MBPS_MIN, MBPS_MAX),
+    transactionsPerSecond: readRate(fields("transactionsPerSecond"), durationMs),
+    transactionBytes:
+      fields("transactionBytes").optional?.integer(1, transactionBytesMax) ?? TRANSACTION_BYTES,
     pairs,
     faults: faults.map((it) => readFault(it, Math.min(...validators), durationMs)),
-    leaders: readLeaders(fields.leaders),
-    protocols: await readProtocols(fields.protocols, dirname(path), known),
+    leaders: readLeaders(fields("leaders")),
+    protocols: await readProtocols(fields("protocols"), dirname(path), known),
     validators,
-    seeds: readSeeds(fields.seeds),
-    code: fields.code.optional?.text(),
+    seeds: readSeeds(fields("seeds")),
+    code: fields("code").optional?.text(),
   };
-  checkFaults(fields.faults, experiment);
+  checkFaults(fields("faults"), experiment);
   return experiment;
 }
 

@@ -65,15 +65,15 @@ export class JsonField {
     return this.expected(`an object with 1 to ${lengthMax} entries, such as ${example}`);
   }
 
-  /** An object that has no other keys than these. */
-  object<Key extends string>(known: readonly Key[]): Readonly<Record<Key, JsonField>> {
+  /** An object that has no other keys than these. Returns a function that looks up its fields. */
+  object<Key extends string>(known: readonly Key[]): (key: Key) => JsonField {
     const keys = this.keys ?? this.expected(`an object with the fields ${known.join(", ")}`);
     const unknown = keys.find((key) => !known.some((it) => it === key));
     if (unknown !== undefined) {
       const match = closestMatch(unknown, known) ?? known[0];
       this.child(unknown).fail(`is not a field. Did you mean ${match}? The fields are ${known.join(", ")}.`);
     }
-    return Object.fromEntries(known.map((key) => [key, this.child(key)])) as Record<Key, JsonField>;
+    return (key) => this.child(key);
   }
 
   private get keys(): readonly string[] | undefined {

@@ -22,7 +22,7 @@ export interface Measurement {
   /** Pairs whose timestamps at correct validators overlap, so that either order is fair. */
   readonly overlapping: number;
   readonly overlappingFlipped: number;
-  /** Violations of fair ordering, judged by arrival times at correct validators. */
+  /** Violations of fair ordering, according to arrival times at correct validators. */
   readonly unfair: number;
   /** The time from submission to finality, for each transaction at each correct validator without an outage. */
   readonly latenciesMs: readonly number[];
