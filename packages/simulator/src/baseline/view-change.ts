@@ -14,18 +14,18 @@ import {
   sameChoice,
   type ViewChoice,
 } from "@touchmark/consensus/internal";
-import { Epoch, equalBytes, View } from "@touchmark/core";
+import { Epoch, View } from "@touchmark/core";
 
 type ViewChangeMessage = MessageOf<"viewChange">;
 type NewViewMessage = MessageOf<"newView">;
 
-/** PBFT's view change, for a protocol that votes on one height at a time. */
+/** PBFT's view change. It carries cuts into the next view as Touchmark does (P-4). */
 export class LeaderViews {
   view: View = View.of(0);
   /** False between sending a VIEW-CHANGE and accepting the NEW-VIEW. */
   isActive = true;
   accepted: NewViewMessage | undefined;
-  own: ViewChangeMessage | undefined;
+  private choice: ViewChoice = { base: undefined, chosen: [] };
   private readonly config: ReplicaConfig;
   private readonly committee: Committee;
   /** The highest VIEW-CHANGE from each validator. */
@@ -46,15 +46,13 @@ export class LeaderViews {
     const { chain, signer } = this.config;
     const body = { epoch: Epoch.of(0), view: to, finality, prepared };
     const signature = signer.sign(viewChangeDigest(chain, body));
-    this.own = { kind: "viewChange", ...body, validator: self, signature };
     this.view = to;
     this.isActive = false;
-    return this.own;
+    return { kind: "viewChange", ...body, validator: self, signature };
   }
 
   /** Restores the VIEW-CHANGE that was sent before a restart. */
   resume(own: ViewChangeMessage): void {
-    this.own = own;
     this.view = own.view;
     this.isActive = false;
   }
@@ -114,20 +112,17 @@ export class LeaderViews {
     this.view = newView.view;
     this.isActive = true;
     this.accepted = newView;
+    this.choice = chooseForView(newView.viewChanges);
   }
 
-  /** Whether the accepted NEW-VIEW permits this cut at this height. */
-  allows(height: number, digest: Uint8Array): boolean {
-    const chosen = this.accepted?.view === this.view ? this.accepted.chosen : [];
-    return chosen.every((it) => it.height !== height || equalBytes(it.digest, digest));
+  /** The height of the highest finality certificate in the accepted NEW-VIEW. */
+  get baseHeight(): number {
+    return this.choice.base?.height ?? 0;
   }
 
-  /** The cut that this view's leader must propose again at a height. */
+  /** The cut that the leader of the accepted NEW-VIEW must propose again at a height. */
   chosenAt(height: number): Prepared | undefined {
-    const { accepted } = this;
-    if (accepted === undefined || accepted.view !== this.view) return undefined;
-    const choice = chooseForView(accepted.viewChanges);
-    return choice.chosen.find((it) => it.cut.height === height);
+    return this.choice.chosen.find((it) => it.cut.height === height);
   }
 
   get leader(): ValidatorIndex {
