@@ -4,6 +4,7 @@ import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { PLANTED_FAULTS } from "../src/planted-faults/planted-faults.ts";
+import { PROTOCOLS } from "../src/run/run.ts";
 import { parseScenario } from "../src/scenario/parse.ts";
 import { runScenario } from "../src/scenario/run.ts";
 import type { Scenario } from "../src/scenario/scenario.ts";
@@ -21,6 +22,26 @@ const SLOW = [
   "faults/withheld-batches",
   "traces/o-overload",
   "traces/r-idle-then-full",
+];
+
+/** These attack only the rules that the leader-ordered baseline shares with Touchmark. */
+const SHARED_WITH_BASELINE = [
+  "faults/crash-before-sync",
+  "faults/final-below-certificate",
+  "faults/prepare-after-delivery",
+  "faults/silent-to-one",
+  "faults/superseded-lock",
+  "faults/twins-in-one-view",
+  "traces/a-certificate-from-other-view",
+  "traces/b-unchained-votes",
+  "traces/c-ordered-twice",
+  "traces/h-many-views-behind",
+  "traces/i-lost-finals",
+  "traces/j-lost-certificates",
+  "traces/q-lost-new-view",
+  "traces/s-slow-execution",
+  "traces/x-finals-across-views",
+  "traces/y-mixed-finals",
 ];
 
 function load(name: string): Scenario {
@@ -49,6 +70,11 @@ describe.each(NAMES)("scenario %s", (name) => {
       expect(found).not.toContain("assertion");
     },
   );
+});
+
+test.each(SHARED_WITH_BASELINE)("leader-ordered PBFT passes the scenario %s", (name) => {
+  const protocol = must(PROTOCOLS.get("leader-ordered"), "the baseline");
+  expect(runScenario(load(name), { protocol })).toEqual([]);
 });
 
 test("every trace in docs/spec/chain/agreement.md has a scenario that declares a planted fault", () => {
