@@ -92,10 +92,16 @@ test.each([
 test("N-100 attack: a caller has at most 32 handlers in progress, and a full group still serves other callers", async () => {
   const { node, untilStarted } = await startStillNode();
   const consensus = Promise.withResolvers<void>();
-  const view = vi.spyOn(node.loop, "view").mockImplementation(async () => {
+  const view = vi.fn(async () => {
     await consensus.promise;
     return node.loop.currentView();
   });
+
+  // Only the routes get this link, because the node's timers also ask for views.
+  const { service } = node.server;
+  const blockedLink = Object.create(service.link, { view: { value: view } });
+  vi.spyOn(service, "link", "get").mockReturnValue(blockedLink);
+
   const responses: Promise<{ readonly status: number }>[] = [];
   for (const [at, handlers] of [32, 64, 66].entries()) {
     for (let sent = 0; sent < REQUESTS; sent++)
