@@ -1,5 +1,5 @@
 /** The label, the printed certificate and the proof file. */
-import { exportPassport, labelOf, labelSvg, type Product, subjectToText } from "@touchmark/client/light";
+import { labelOf, labelSvg, type Product, subjectToText } from "@touchmark/client/light";
 import { Download, FileCheck, Printer } from "lucide-preact";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -48,10 +48,14 @@ export function Documents(props: ProductProps) {
 
   const svg = labelFor(props);
   const name = product.unit.serial.replace(/[^\w-]/g, "_");
-  const saveProof = useSubmit(
-    async () =>
-      api && download(`${name}.proof.json`, JSON.stringify(await exportPassport(api, site.trusted, subject))),
-  );
+  const saveProof = useSubmit(async () => {
+    if (api === undefined) return;
+
+    const { exportPassport } = await import("./proof-files.ts");
+    const proof = await exportPassport(api, site.trusted, subject);
+    download(`${name}.proof.json`, JSON.stringify(proof));
+  });
+
   return (
     <div class="screen-only">
       <Card title="Label and proof">

@@ -6,7 +6,6 @@ import {
   followDigitalLink,
   LightClient,
   NodePassportSource,
-  openPassportProof,
   type Passport,
   type PassportSource,
   type PassportSubject,
@@ -77,6 +76,7 @@ async function subjectOf(source: PassportSource, target: PassportTarget): Promis
 }
 
 async function openFile(trusted: TrustPoint, file: File, expected: PassportTarget | undefined) {
+  const { openPassportProof } = await import("./proof-files.ts");
   const source = await openPassportProof(trusted, await readProofFile(file));
   const { subject } = source;
   const passport = await readPassport(source, subject);
