@@ -132,7 +132,7 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
   const { code, out } = await operator.run(`touchmark node doctor --home ${home}`);
   expect(code).toBe(2);
   expect(out).toContain("unknown setting storage.snyc (did you mean storage.sync?)");
-  expect(out).toMatch(/^UNKNOWN +services, peers, lag, .*needs a running node/m);
+  expect(out).toMatch(/^UNKNOWN +split, services, peers, lag, .*needs a running node/m);
   expect(out).not.toContain("permissions");
   expect(await operator.run(`touchmark node doctor --home ${home} --verbos`)).toMatchObject({ code: 3 });
 });
