@@ -224,8 +224,11 @@ describe("the archive", () => {
     // The web app has the first in its scripts and the second in its style sheet.
     for (const name of ["preact", "@fontsource-variable/inter"]) expect(listed.join()).toContain(`,${name} `);
     expect(listed.filter((it) => /^(?:@types\/|typescript |vite |rolldown )/.test(it))).toEqual([]);
-    const licences = read("THIRD-PARTY-LICENCES.md");
-    expect(listed.filter((it) => !licences.includes(`\n## ${it} (`))).toEqual([]);
+
+    // The SBOM also lists the previous release and its packages, which have their own file of licences.
+    const licences = globSync("{.,previous}/THIRD-PARTY-LICENCES.md", { cwd: archive }).map(read).join("\n");
+    const thirdParty = listed.filter((it) => !it.startsWith("touchmark "));
+    expect(thirdParty.filter((it) => !licences.includes(`\n## ${it} (`))).toEqual([]);
     for (const owner of ["Node.js contributors", "The LevelDB Authors"]) expect(licences).toContain(owner);
   });
 
