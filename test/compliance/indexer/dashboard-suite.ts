@@ -139,6 +139,18 @@ export function dashboardSuite(database: NewDatabase): void {
     expect(await earnings("Sue")).toMatchObject([{ amount: -7 }, { amount: 50 }]);
   });
 
+  test("sales and their credit notes count without the VAT that a purchase order adds", async () => {
+    const rows = `+1 s | Cy | purchase.create reference=P2 supplier=Sue currency=EUR payment={receipt} lines=[{version=part quantity=10 dueAt=due price={amount=50 per=1 vatBps=1900} received=0}] -> pord paid | ok
++1 s | Sue | purchase.confirm purchase=paid | ok
++1 s | Sue | shipment.despatch reference=D2 receiver=Cy order=paid ssccs=[] until=due items=[{lot lot=reel line=0 quantity=10}] -> ship second | ok
++1 s | Cy | shipment.receive shipment=second differences=[] | ok
++1 d | Sue | credit.issue shipment=second reference=CN-2 reason=Late basis={price amount=119} | ok`;
+    const { read, earnings } = await open(database, "goods-returned", rows);
+
+    expect(await read("Sue", "supplier")).toMatchObject({ sales: `${500 - 100} EUR` });
+    expect(await earnings("Sue")).toMatchObject([{ amount: -119 }, { amount: 595 }]);
+  });
+
   test("QU-5 a laboratory's inbox has a decision that waits for it, only while the owner appoints it", async () => {
     const waitingAfter = async (rows: string) => {
       const { story, node } = await open(database, "quality", rows);

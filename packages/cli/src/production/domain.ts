@@ -12,6 +12,9 @@ export const productionDomain: Domain = {
     "production lot",
     "production machine",
   ],
-  groups: { "production deviation": "Approve and show deviations from a bill" },
+  groups: {
+    "production deviation": "Approve and show deviations from a bill",
+    "production serial": "Find items by their serial numbers",
+  },
   load: () => import("./index.ts"),
 };

@@ -47,13 +47,15 @@ export async function commandFor(suggestion: Suggestion, key: string | undefined
 }
 
 /** The command without "touchmark". A required value that is not known appears in capitals. */
-export async function suggestedCommand({ task: name, record, values = {} }: Suggestion): Promise<string> {
+export async function suggestedCommand(suggestion: Suggestion): Promise<string> {
+  const { task: name, record, values = {}, by } = suggestion;
   const task = await findTask(name);
-  // In members mode, an arbiter can read only the public part of a seal, and cannot search seals by prefix.
-  const id =
-    record?.startsWith("seal1") || !/^[a-z]+1[a-z0-9]{38}$/.test(record ?? "")
-      ? record
-      : shortIdText(record ?? "");
+
+  // In members mode, an arbiter cannot search seals by prefix, and a certifier cannot search another company's units.
+  const needsFullId = record?.startsWith("seal1") || (record?.startsWith("unit1") && by !== undefined);
+  const isId = /^[a-z]+1[a-z0-9]{38}$/.test(record ?? "");
+  const id = isId && !needsFullId ? shortIdText(record ?? "") : record;
+
   const known = task === undefined ? values : suggestedEntries(task, { task: name, record: id, values });
   const names = new Set([...Object.keys(task?.input ?? {}), ...Object.keys(known)]);
   return [

@@ -6,7 +6,7 @@ import type { Dialect, Sql } from "./database.ts";
 import type { Table } from "./table.ts";
 
 /** Increase this with any change to a table or its contents, also in a domain. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 28;
+export const SCHEMA_VERSION = 29;
 
 const SHARED_TABLES: readonly Table[] = [
   {

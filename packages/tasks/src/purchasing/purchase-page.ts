@@ -68,12 +68,17 @@ export function totalsOf(lines: readonly LineTerms[], currency: CurrencyFormat):
 async function describeLines(client: TaskClient, lines: readonly LineTerms[], currency: CurrencyFormat) {
   const rows = lines.map(async (terms, index) => {
     const { version, quantity, price, dueAt } = terms;
-    const unit = unitOfVersion(await client.require(designVersions, version));
+    const record = await client.require(designVersions, version);
+    const unit = unitOfVersion(record);
+    const part = await versionTitle(client, version);
+    const name = record.part?.name;
+
     return {
       // People count lines from 1.
       line: index + 1,
       version,
-      part: await versionTitle(client, version),
+      part,
+      partName: name && name !== part ? name : undefined,
       quantity,
       max: terms.toleranceBps ? maxDelivery(terms) : undefined,
       unit,

@@ -55,6 +55,11 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
       (it) => it.part,
     )
     .only("web"),
+  partName: out
+    .text("Name", (it) => it.partName)
+    .optional()
+    .wide()
+    .only("text", "web"),
   quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
   maxQuantity: out
     .quantity("Up to", (it) => (it.max === undefined ? undefined : [it.max, it.unit]))

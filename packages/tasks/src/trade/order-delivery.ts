@@ -1,6 +1,6 @@
 /** A-5, A-6: shipping, delivery and receipt. */
 
-import { InputError, op, type Suggestion } from "@touchmark/client";
+import { InputError, op, type Suggestion, TransactionError } from "@touchmark/client";
 import { formatMoney, settlementText } from "@touchmark/client/text";
 import { bytesToHex, Duration, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
@@ -330,7 +330,9 @@ export const receiveOrder = task({
     );
     // A bad seal must stop the task before the buyer accepts its unit.
     const prove = (purpose: ProofPurpose) =>
-      scanSeals(client, run, { units: held, chips, purpose }).catch(adviseDispute(id));
+      scanSeals(client, run, { units: held, chips, purpose })
+        .catch(adviseDispute(id))
+        .catch(adviseCertifier(client, held));
     await prove({ kind: "check" });
     if (order.terms.activation === "buyer") await prove({ kind: "activate" });
     await acceptCustody(run, arriving);
@@ -342,6 +344,28 @@ export const receiveOrder = task({
     orderReport(client, id, `Received the units. ${await paymentText(client, id, result.isConfirmed)}`),
   output: (out) => orderOutput(out),
 });
+
+/** SE-3: the ledger's refusal names only the role that the buyer lacks. */
+function adviseCertifier(client: TaskClient, held: readonly Id<"unit">[]) {
+  return async (error: unknown): Promise<never> => {
+    const lacksRole = error instanceof TransactionError && error.code === "ROLE_MISSING";
+    if (!lacksRole) throw error;
+
+    for (const unit of held) {
+      const record = await client.require(units, unit);
+      const waiting = await sealsForCertifier(client, record, await sealsOnUnits(client, [unit]));
+      if (waiting.length === 0) continue;
+
+      throw new InputError(
+        `${record.serial} has a replacement seal, which only a certifier can activate`,
+        "Nothing has been paid yet. Receive the order again after the activation.",
+        error.code,
+        { fix: suggestCertifier(unit) },
+      );
+    }
+    throw error;
+  };
+}
 
 /** A-11: a bad seal changes no payment, so its buyer must dispute the order. */
 export function adviseDispute(id: Id<"ordr">) {

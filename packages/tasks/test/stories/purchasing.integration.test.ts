@@ -108,7 +108,7 @@ taskStories("purchasing", {
 
   async "an outside order keeps its net prices, is printed, and accepts an excess within a limit"(story) {
     const run = (line: string) => story.run(`${line} --as mia`);
-    for (const part of ["BRASS --unit kg", "STEM", "NUT"]) await run(`part create ${part}`);
+    for (const part of ["BRASS --unit kg", "STEM --name Spindle", "NUT"]) await run(`part create ${part}`);
     await run('purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%');
     await run('purchase partner set "Acme Metals" --contact "Dock Road 4"');
     await run('purchase change PO1 --line "STEM=3 at 0.50"');
@@ -120,6 +120,7 @@ taskStories("purchasing", {
       /8\.40 EUR per kg \+ 19% VAT +840\.00 EUR.*0\.50 EUR \+ 19% VAT.*1\.00 EUR \+ 7% VAT/s,
     );
     expect(page).toMatch(totals);
+    expect(page).toMatch(/STEM +Spindle +3/);
     await run(`shipment packing-slip PO1 --parties ${scratchFile("parties.yaml", PARTIES)} --out order.pdf`);
     const printed = pdfText(readFileSync("order.pdf"));
     expect(printed).toMatch(

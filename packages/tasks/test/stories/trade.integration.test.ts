@@ -182,6 +182,28 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_200 });
   },
 
+  async "a buyer that cannot activate a replacement seal is advised to ask a certifier"(story) {
+    await createHub(story);
+    await story.run('order create "Wheel hub" --maker mia --price 12.00 --require-seal true --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+
+    const attach = 'unit seal attach --order "Wheel hub" --as mia';
+    await story.run(attach);
+    await story.run('unit seal activate --order "Wheel hub" --as cy');
+    await story.run("unit seal retire WHEEL-HUB-1 --as mia");
+    await story.run(attach);
+    await story.run('order ship "Wheel hub" --as mia');
+
+    const receive = 'order receive "Wheel hub" --as cy';
+    const advice = await story.failure(receive);
+    expect(advice).toMatch(/WHEEL-HUB-1 has a replacement seal.*certifier.*unit seal activate unit1/s);
+
+    const [activate] = advice.match(/unit seal activate unit1\w+/) ?? [];
+    await story.run(`${activate} --as certifier`);
+    expect(await story.run(receive)).toContain("Released the payment");
+  },
+
   async "a buyer pays for recalled units only with an acknowledgement"(story) {
     await createHub(story);
     await story.run('order create "Wheel hub" --maker mia --quantity 2 --price 12.00 --as cy');

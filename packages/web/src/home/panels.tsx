@@ -135,7 +135,7 @@ export const salesChart: Panel = (figures) => {
   return dailyChart(
     "Sales",
     "sales",
-    `Completed orders and accepted goods, less credit notes, without shipping and tax${gap}`,
+    `Completed orders and accepted goods, less credit notes, without shipping or VAT that was added to a price${gap}`,
   )(figures);
 };
 

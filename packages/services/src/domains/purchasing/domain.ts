@@ -1,5 +1,6 @@
 import { Amount, type Id, idToText, must } from "@touchmark/core";
 import {
+  BPS,
   chargedTotal,
   creditNotes,
   isGoingBack,
@@ -8,12 +9,18 @@ import {
   type StateView,
   settledAmount,
   shipments,
+  type UnitPrice,
 } from "@touchmark/state";
 import type { Payment, Sale } from "../../indexer/statements/payment-rule.ts";
 import type { Domain } from "../domain.ts";
 import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
 import { PURCHASING_ROWS } from "./rows.ts";
+
+/** Only a net price states its VAT. The ledger does not know the VAT in any other price. */
+function withoutVat(amount: number, price: UnitPrice | undefined): number {
+  return Math.round(amount * (BPS / (BPS + (price?.vatBps ?? 0))));
+}
 
 /** A credit note is a negative sale. The parts share a price reduction in proportion to their cost. */
 function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
@@ -23,17 +30,19 @@ function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
   const charged = must(state.get(receiptCharges, shipment), "the charge").lines;
   const lines =
     note.lines.length > 0
-      ? note.lines.map((it) => ({ version: charged[it.item]?.version, cost: it.credit ?? 0 }))
-      : charged.map((it) => ({ version: it.version, cost: chargedTotal([it]) }));
+      ? note.lines.map((it) => ({ line: charged[it.item], cost: it.credit ?? 0 }))
+      : charged.map((line) => ({ line, cost: chargedTotal([line]) }));
   const isOnLedger = settledAmount(note) > 0;
   let amountLeft: number = note.amount;
   let costLeft = lines.reduce((sum, it) => sum + it.cost, 0);
-  return lines.flatMap(({ version, cost }) => {
+  return lines.flatMap(({ line, cost }) => {
     if (cost === 0) return [];
     const share = Math.round(amountLeft * (cost / costLeft));
     amountLeft -= share;
     costLeft -= cost;
-    return [{ seller, version, currency, amount: -share, earned: isOnLedger ? -share : 0 }];
+
+    const amount = -withoutVat(share, line?.price);
+    return [{ seller, version: line?.version, currency, amount, earned: isOnLedger ? -share : 0 }];
   });
 }
 
@@ -59,9 +68,10 @@ export const purchasingDomain: Domain = {
       const charge = state.get(receiptCharges, shipment);
       if (charge === undefined || accepted === 0) return [];
       const price = charge.lines[item]?.price;
-      const amount = lineAmount(price, accepted);
-      const earned = charge.payment.kind === "outside" ? 0 : amount;
-      return [{ seller: sender, version, currency: charge.currency, amount: price && amount, earned }];
+      const gross = lineAmount(price, accepted);
+      const amount = price && withoutVat(gross, price);
+      const earned = charge.payment.kind === "outside" ? 0 : gross;
+      return [{ seller: sender, version, currency: charge.currency, amount, earned }];
     },
   },
   activity: {

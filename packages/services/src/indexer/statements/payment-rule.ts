@@ -44,7 +44,7 @@ export interface Sale {
   readonly seller: Id<"acct">;
   readonly version: Id<"vers"> | undefined;
   readonly currency: string;
-  /** What the buyer owes for the goods, without shipping and tax. Undefined if the ledger has no price. */
+  /** What the buyer owes for the goods, without shipping and added VAT. Undefined without a visible price. */
   readonly amount: number | undefined;
   /** The seller's share, if it is paid or invoiced on the ledger. */
   readonly earned: number;
