@@ -13,6 +13,7 @@ import { increaseOf, scrape } from "./net/breakdown.ts";
 import { NODES } from "./net/load.ts";
 import { WORKERS, type WorkerName } from "./net/node-figures.ts";
 import type { Options } from "./options.ts";
+import { Progress } from "./progress.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
 import { SUITES } from "./suites.ts";
 import { until } from "./until.ts";
@@ -65,7 +66,13 @@ async function measureMicro(options: Options) {
 async function measureNodes(options: Options, validators: number) {
   const phases: Phase[] = [];
   let rate = 0;
-  const context = { ...options, validators, prng: new Prng(options.seed), isWanted: () => true };
+  const context = {
+    ...options,
+    validators,
+    prng: new Prng(options.seed),
+    isWanted: () => true,
+    progress: new Progress(),
+  };
   await withNetwork(context, async ({ load, method, sizes }) => {
     const record = async (batch: number, send: () => Promise<unknown>): Promise<void> => {
       const before = await scrape(load);

@@ -6,12 +6,14 @@ import { assert } from "@touchmark/core";
 import { median } from "@touchmark/core/report";
 import { existingDevnet, NodeProcesses } from "@touchmark/devnet";
 import { claimPorts } from "../test/support/ports.ts";
-import type { Bench } from "./figure.ts";
+import { type Bench, type Context, type Measured, measureIfWanted } from "./figure.ts";
 import { makeDirectory, removeDirectory } from "./temporary.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const ARCHIVES = join(ROOT, "out/packages");
 const ROUNDS = 15;
+const VERSION = "cli.version";
+const BALANCE = "cli.verified-balance";
 
 /** Returns the elapsed milliseconds. */
 function timed(program: string, args: readonly string[], cwd: string): number {
@@ -28,44 +30,54 @@ function install(directory: string): string {
   return join(directory, "node_modules/.bin");
 }
 
-async function measure(directory: string) {
-  const [bin, home] = [install(directory), join(directory, "net")];
-  const node = (...args: readonly string[]) => timed(process.execPath, args, directory);
-  const touchmark = (...args: readonly string[]) => node(join(bin, "touchmark"), ...args);
-  touchmark("devnet", "--home", home, "--validators", "1", "--port-base", `${await claimPorts()}`, "--exit");
+/** The command alternates with its baseline, so that a change in the host's speed affects both. */
+function measureCommand(directory: string, args: readonly string[]): Measured {
+  const rounds = Array.from({ length: ROUNDS }, () => ({
+    baseline: timed(process.execPath, ["-e", "0"], directory),
+    value: timed(process.execPath, args, directory),
+  }));
+  return { value: median(rounds.map((it) => it.value)), baseline: median(rounds.map((it) => it.baseline)) };
+}
+
+async function measureBalance(directory: string, bin: string): Promise<Measured> {
+  const touchmark = join(bin, "touchmark");
+  const home = join(directory, "net");
+  const flags = ["--home", home, "--validators", "1", "--port-base", `${await claimPorts()}`, "--exit"];
+  timed(process.execPath, [touchmark, "devnet", ...flags], directory);
+
   const interrupted = new AbortController().signal;
   const host = { env: process.env, nodeBinary: join(bin, "touchmark-node"), interrupted };
   const nodes = new NodeProcesses(host, existingDevnet(home));
   try {
     await nodes.waitUntilHealthy(interrupted);
-    // The commands alternate, so that a change in the host's speed affects all of them.
-    const rounds = Array.from({ length: ROUNDS }, () => ({
-      baseline: node("-e", "0"),
-      version: touchmark("--version"),
-      read: touchmark("pay", "balance", "--as", "cy", "--home", home),
-    }));
-    const baseline = median(rounds.map((it) => it.baseline));
-    return (["version", "read"] as const).map((name) => ({
-      value: median(rounds.map((it) => it[name])),
-      baseline,
-    }));
+    return measureCommand(directory, [touchmark, "pay", "balance", "--as", "cy", "--home", home]);
   } finally {
     await nodes.stop();
   }
 }
 
+async function measure(directory: string, context: Context): Promise<readonly Measured[]> {
+  context.progress.step("Building and installing the packages");
+  const bin = install(directory);
+  const version = [join(bin, "touchmark"), "--version"];
+  return [
+    ...(await measureIfWanted(context, [VERSION], async () => [measureCommand(directory, version)])),
+    ...(await measureIfWanted(context, [BALANCE], async () => [await measureBalance(directory, bin)])),
+  ];
+}
+
 export const cliStartBench: Bench = {
   kinds: [
-    { bench: "cli.version", unit: "ms", baselineLabel: "node -e 0", target: { of: "ratio", max: 3 } },
+    { bench: VERSION, unit: "ms", baselineLabel: "node -e 0", target: { of: "ratio", max: 3 } },
     {
-      bench: "cli.verified-balance",
+      bench: BALANCE,
       unit: "ms",
       baselineLabel: "node -e 0",
       target: { of: "ratio", max: 6 },
     },
   ],
-  async run() {
+  async run(context) {
     const directory = makeDirectory();
-    return await measure(directory).finally(() => removeDirectory(directory));
+    return await measure(directory, context).finally(() => removeDirectory(directory));
   },
 };

@@ -4,7 +4,7 @@ import { assert, must } from "@touchmark/core";
 import { median } from "@touchmark/core/report";
 import { registry } from "@touchmark/state";
 import type { Sample, Trial } from "../test/support/costs.ts";
-import type { Bench, Context, Measured } from "./figure.ts";
+import { type Bench, type Context, type Measured, SKIPPED } from "./figure.ts";
 
 const RATIO_MAX = 4;
 const ROUNDS_PER_RUN = 8;
@@ -52,14 +52,19 @@ function compare(trial: Trial, transfer: Trial, rounds: number): Measured {
   };
 }
 
-async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> {
+async function measure({ isTiny, plan, isWanted, progress }: Context): Promise<readonly Measured[]> {
   // Import lazily, because loading the stories builds a genesis.
   const support = await import("../test/support/costs.ts");
   const large = isTiny ? new Map<string, Sample>() : support.largeSamples();
   const stories = support.storySamples();
   const transfer = new support.Trial(support.transferSample());
   for (let round = isTiny ? 0 : WARM_UP_ROUNDS; round > 0; round--) addedNanos(transfer);
+
+  const wanted = registry.operations.map((it) => it.name).filter((it) => isWanted(`costs.${it}`));
   return registry.operations.map(({ name }) => {
+    if (!wanted.includes(name)) return SKIPPED;
+    progress.count("Operations", wanted.indexOf(name), wanted.length);
+
     const recorded = [must(stories.get(name), `a story with ${name}`), large.get(name)]
       .filter((it) => it !== undefined)
       .map((it) => ({ ...it, chain: { ...it.chain, certificates: certificateVerifier(it.chain) } }));

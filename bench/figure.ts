@@ -1,6 +1,7 @@
 import { must, type Prng } from "@touchmark/core";
 import { median } from "@touchmark/core/report";
 import { measureTogether, type Plan, Subject, type Work } from "./harness.ts";
+import type { Progress } from "./progress.ts";
 
 type Unit =
   | "ns"
@@ -39,6 +40,8 @@ export interface FigureKind {
    * events.
    */
   readonly isCounted?: boolean;
+  /** True if the figure covers every step of its benchmark. No step is skipped if it is selected. */
+  readonly coversAllSteps?: boolean;
   readonly target?: Target;
 }
 
@@ -82,8 +85,9 @@ export interface Context {
   readonly entries?: number | undefined;
   /** The shortest flood of one route. */
   readonly floodMs: number;
-  /** Whether `--only` selects a figure. A benchmark may skip the others, and return NaN for them. */
+  /** Whether `--only` selects a figure. A benchmark skips the work that only the others need. */
   readonly isWanted: (name: string) => boolean;
+  readonly progress: Progress;
 }
 
 /** Creates its inputs, then measures all of its figures together. */
@@ -95,6 +99,30 @@ export interface Bench {
   readonly kinds: readonly FigureKind[];
   /** Returns one measurement per entry of `kinds`, in the same order. */
   run(context: Context): readonly Measured[] | Promise<readonly Measured[]>;
+}
+
+/** The measurement of a figure that is not selected. */
+export const SKIPPED: Measured = { value: Number.NaN, baseline: Number.NaN };
+
+export function namesOf(kinds: readonly FigureKind[]): readonly string[] {
+  return kinds.map((it) => it.bench);
+}
+
+export function describeFigures([first, ...others]: readonly string[]): string {
+  return others.length === 0 ? `${first}` : `${first} and ${others.length} more`;
+}
+
+/** Runs a step that measures the named figures, unless none of them is selected. */
+export async function measureIfWanted(
+  { isWanted, progress }: Context,
+  names: readonly string[],
+  measure: () => Promise<readonly Measured[]>,
+): Promise<readonly Measured[]> {
+  const wanted = names.filter(isWanted);
+  if (wanted.length === 0) return names.map(() => SKIPPED);
+
+  progress.step(`Measuring ${describeFigures(wanted)}`);
+  return await measure();
 }
 
 export function isMet(figure: Pick<Figure, "target" | "value" | "ratio">): boolean | undefined {

@@ -22,7 +22,7 @@ import {
   nameOf,
 } from "../test/support/flood-requests.ts";
 import { startFloodServers } from "../test/support/flood-servers.ts";
-import { atTurn, type Bench, type Context, type FigureKind, type Measured } from "./figure.ts";
+import { atTurn, type Bench, type Context, type FigureKind, type Measured, SKIPPED } from "./figure.ts";
 import { viewChangesKind, withViewChanges } from "./net/view-changes.ts";
 import { until } from "./until.ts";
 
@@ -276,9 +276,8 @@ async function floodBoth(devnet: WorldDevnet, context: Context): Promise<readonl
   if (INTEGRATION_FIGURES.some(context.isWanted))
     results.push(...(await floodIntegrations(devnet, world, must(batches[0], "a batch"), context)));
   printSummary(results);
-  const skipped = { value: Number.NaN, baseline: Number.NaN };
   return [...NODE_FIGURES, ...INTEGRATION_FIGURES].map(
-    (name) => results.find((it) => it.figure === name) ?? skipped,
+    (name) => results.find((it) => it.figure === name) ?? SKIPPED,
   );
 }
 

@@ -60,7 +60,7 @@ limited to one function.
 
 Flags:
   --quick         only the headline figures of net: throughput, latency and memory
-  --only PATTERN  only figures whose name contains PATTERN; * matches anything
+  --only PATTERN  measure only the figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, peer, manufacturing, flood and soak, 4 to 31 (default: 4)

@@ -1,32 +1,40 @@
 import { assert, must, Prng } from "@touchmark/core";
 import { mean, median } from "@touchmark/core/report";
-import type { Bench, Figure, Measured } from "./figure.ts";
+import { type Bench, describeFigures, type Figure, type Measured, namesOf, SKIPPED } from "./figure.ts";
 import type { Options } from "./options.ts";
+import { Progress } from "./progress.ts";
 
-/** Announces long benchmarks, because they print nothing until they finish. */
-function announce({ kinds, isOnce }: Bench, { isTiny, repeats: runsOfOnce }: Options): void {
-  if (isOnce !== true || isTiny) return;
-  const times = runsOfOnce === 1 ? "" : `, ${runsOfOnce} times`;
-  process.stderr.write(
-    `Measuring ${kinds[0]?.bench} and ${kinds.length - 1} more figures${times}. This takes several minutes.\n`,
-  );
+function wantedFigures({ kinds }: Bench, { command }: Options): readonly string[] {
+  const selected = command.kind === "suites" ? kinds.filter((it) => command.isWanted(it.bench)) : kinds;
+  return namesOf(selected.some((it) => it.coversAllSteps) ? kinds : selected);
 }
 
-export async function runBench(bench: Bench, options: Options): Promise<readonly Figure[]> {
+/** A figure that the options do not select may be NaN. */
+export async function runBench(
+  bench: Bench,
+  options: Options,
+  progress = new Progress(),
+): Promise<readonly Figure[]> {
   const first = must(bench.kinds[0], "a bench's first figure");
-  announce(bench, options);
-  const prng = new Prng(options.seed).fork(first.bench);
-  const { command } = options;
-  const isWanted = command.kind === "suites" ? command.isWanted : () => true;
+  const wanted = wantedFigures(bench, options);
+  const isWanted = (name: string) => wanted.includes(name);
+  const context = { ...options, prng: new Prng(options.seed).fork(first.bench), isWanted, progress };
+  const description = describeFigures(wanted);
+  const repeats = bench.isOnce === true ? options.repeats : 1;
+
   const runs: (readonly Measured[])[] = [];
-  for (let run = 0; run < (bench.isOnce === true ? options.repeats : 1); run++) {
-    const measured = await bench.run({ ...options, prng, isWanted });
+  for (let run = 1; run <= repeats; run++) {
+    if (bench.isOnce === true) progress.step(`Run ${run} of ${repeats}: ${description}`);
+    const measured = await progress.during(description, async () => await bench.run(context));
     assert(
       measured.length === bench.kinds.length,
       `${first.bench}: a benchmark returns one measurement per figure`,
     );
+    const skipped = bench.kinds.find((it, at) => isWanted(it.bench) && measured[at] === SKIPPED);
+    assert(skipped === undefined, `${skipped?.bench} is selected, but its benchmark skipped it`);
     runs.push(measured);
   }
+
   return bench.kinds.map((kind, at) => {
     const all = runs.map((run) => must(run[at], kind.bench));
     const combine = kind.isCounted === true ? mean : median;

@@ -7,6 +7,7 @@ import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
 import type { Options } from "./options.ts";
+import { Progress } from "./progress.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
 import { MEDIUM_STATE, measureStates, SMALL_STATE } from "./state/state.ts";
 
@@ -60,7 +61,13 @@ async function* measureValidators(options: Options): AsyncIterable<Sample> {
 async function* measureState(options: Options): AsyncIterable<Sample> {
   const { entries = options.isTiny ? SMALL_STATE : LARGE_STATE } = options;
   const sizes = [...[SMALL_STATE, MEDIUM_STATE, LARGE_STATE].filter((it) => it < entries), entries];
-  for (const it of await measureStates(sizes, { ...options, prng: new Prng(options.seed) })) {
+  const settings = {
+    ...options,
+    prng: new Prng(options.seed),
+    isWanted: () => true,
+    progress: new Progress(),
+  };
+  for (const it of await measureStates(sizes, settings)) {
     const rates = {
       "Warm cache": it.rate,
       "Without signatures": it.executionRate,

@@ -12,7 +12,7 @@ import {
   plantedDesigner,
   plantedId,
 } from "../test/support/indexed-node.ts";
-import type { Bench, Context, Measured } from "./figure.ts";
+import { type Bench, type Context, type Measured, SKIPPED } from "./figure.ts";
 import { makeDirectory, removeDirectory } from "./temporary.ts";
 
 const SIZES = { full: { designs: 100_000, queries: 200 }, tiny: { designs: 300, queries: 5 } };
@@ -93,7 +93,11 @@ async function measure(node: IndexedNode, count: number, next: () => Query): Pro
   return times;
 }
 
-async function run({ prng, isTiny }: Context): Promise<readonly Measured[]> {
+function figureOf(query: string): string {
+  return `search.${query}.p95`;
+}
+
+async function run({ prng, isTiny, isWanted, progress }: Context): Promise<readonly Measured[]> {
   const size = isTiny ? SIZES.tiny : SIZES.full;
   const directory = makeDirectory();
   const files = new Map<string, Uint8Array>();
@@ -107,12 +111,19 @@ async function run({ prng, isTiny }: Context): Promise<readonly Measured[]> {
   };
   const node = new IndexedNode(chain, settings, files);
   try {
+    progress.step(`Indexing ${size.designs} designs`);
     await fillCatalogue(node, files, prng, size.designs);
     const baseline = p95(await measure(node, size.queries, () => ({})));
+
     const samples: (readonly number[])[] = [];
-    for (const next of Object.values(QUERIES))
-      samples.push(await measure(node, size.queries, () => next(prng)));
-    return [samples.flat(), ...samples].map((it) => ({ value: p95(it), baseline }));
+    for (const [name, next] of Object.entries(QUERIES)) {
+      const isNeeded = isWanted(figureOf(name)) || isWanted(figureOf("all"));
+      if (isNeeded) progress.step(`Searching: ${name}`);
+      samples.push(isNeeded ? await measure(node, size.queries, () => next(prng)) : []);
+    }
+    return [samples.flat(), ...samples].map((it) =>
+      it.length === 0 ? SKIPPED : { value: p95(it), baseline },
+    );
   } finally {
     await node.indexer.close();
     removeDirectory(directory);
@@ -122,7 +133,7 @@ async function run({ prng, isTiny }: Context): Promise<readonly Measured[]> {
 export const searchBench: Bench = {
   isOnce: true,
   kinds: ["all", ...Object.keys(QUERIES)].map((name) => ({
-    bench: `search.${name}.p95`,
+    bench: figureOf(name),
     unit: "ms",
     baselineLabel: "listing the newest designs",
     target: { of: "value", max: TARGET_MS },

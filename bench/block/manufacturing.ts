@@ -109,13 +109,17 @@ function replay(executor: BlockExecutor, chain: ManufacturingChain): ReadonlyMap
   ]);
 }
 
-async function measure(entries: number, { plan, isTiny }: Context): Promise<readonly Measured[]> {
+async function measure(entries: number, { plan, isTiny, progress }: Context): Promise<readonly Measured[]> {
   const home = makeDirectory();
   try {
-    const chain = await produceChain(home, isTiny ? SMALL_STATE : entries, isTiny ? ORDERS_TINY : ORDERS);
+    const stateEntries = isTiny ? SMALL_STATE : entries;
+    progress.step(`Producing manufacturing blocks on a state of ${stateEntries} entries`);
+    const chain = await produceChain(home, stateEntries, isTiny ? ORDERS_TINY : ORDERS);
     const runs: ReadonlyMap<string, number>[] = [];
     const baselines: number[] = [];
-    while (runs.length < (isTiny ? 1 : plan.runs)) {
+    const replays = isTiny ? 1 : plan.runs;
+    while (runs.length < replays) {
+      progress.count("Replays", runs.length, replays);
       runs.push(await withExecutor(chain, (executor) => replay(executor, chain)));
       baselines.push(signatureNanos());
     }

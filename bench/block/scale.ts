@@ -1,6 +1,6 @@
 import { must, type Prng } from "@touchmark/core";
 import { mean } from "@touchmark/core/report";
-import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import { type Bench, type Context, type FigureKind, type Measured, SKIPPED } from "../figure.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";
 import { busyNanos } from "./busy-validators.ts";
@@ -22,15 +22,23 @@ const NS_PER_MS = 1e6;
 const FLAT = { of: "ratio", max: 1.3 } as const;
 
 /** The smallest size uses one signature verification as its baseline. The others use the smallest size. */
-function relativeToSmallest(values: readonly number[]): readonly Measured[] {
-  const smallest = must(values[0], "the smallest size");
-  return values.map((value, at) => ({ value, baseline: at === 0 ? signatureNanos() : smallest }));
-}
-
-async function measureValidators({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
+async function measureValidators(context: Context): Promise<readonly Measured[]> {
+  const { prng, plan, isTiny, isWanted, progress } = context;
   const costs = { signature: signatureNanos(), execution: await executionNanos(prng, isTiny) };
   const workload = { ...(isTiny ? WORKLOAD_TINY : WORKLOAD), runs: plan.runs };
-  return relativeToSmallest(VALIDATORS.map((validators) => busyNanos(prng, validators, costs, workload)));
+  const nanosWith = (validators: number): number => {
+    progress.step(`Simulating ${validators} validators`);
+    return busyNanos(prng, validators, costs, workload);
+  };
+
+  const [fewest, ...others] = VALIDATORS;
+  const smallest = nanosWith(fewest);
+  return [
+    { value: smallest, baseline: signatureNanos() },
+    ...others.map((it) =>
+      isWanted(`scale.validators-${it}`) ? { value: nanosWith(it), baseline: smallest } : SKIPPED,
+    ),
+  ];
 }
 
 /** Nanoseconds to execute and store one payment. Excludes ordering, which the replica does. */
@@ -51,7 +59,7 @@ async function smallChain(prng: Prng, transactions: number): Promise<BenchChain>
   return chain;
 }
 
-async function measureHeights({ prng, plan, isTiny }: Context): Promise<Measured> {
+async function measureHeights({ prng, plan, isTiny, progress }: Context): Promise<Measured> {
   const blockSize = isTiny ? BLOCK_TINY : BLOCK;
   const chain = await smallChain(prng, blockSize);
   const measure = () => mean(Array.from({ length: 4 * plan.runs }, () => nextBlock(chain, prng, blockSize)));
@@ -59,8 +67,11 @@ async function measureHeights({ prng, plan, isTiny }: Context): Promise<Measured
   measure();
   const baseline = measure();
   const perHeight = isTiny ? PER_HEIGHT_TINY : PER_HEIGHT;
-  for (let height = 0; height < (isTiny ? HEIGHTS_TINY : HEIGHTS); height++)
+  const heights = isTiny ? HEIGHTS_TINY : HEIGHTS;
+  for (let height = 0; height < heights; height++) {
+    progress.count("Heights", height, heights);
     nextBlock(chain, prng, perHeight);
+  }
   const value = measure();
   await chain.close();
   return { value, baseline };

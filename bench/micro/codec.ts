@@ -1,7 +1,15 @@
 import { assert, bytesToHex, decode, encode, isRejection, must, type Prng } from "@touchmark/core";
 import { median } from "@touchmark/core/report";
 import { Packr } from "msgpackr";
-import { atTurn, type Bench, type Context, type FigureKind, type Measured } from "../figure.ts";
+import {
+  atTurn,
+  type Bench,
+  type Context,
+  type FigureKind,
+  type Measured,
+  namesOf,
+  SKIPPED,
+} from "../figure.ts";
 import { measureTogether, Subject, type Work } from "../harness.ts";
 import { drawTransaction, OPS_MAX, type Transaction, transactionSchema } from "./transaction.ts";
 
@@ -86,14 +94,13 @@ function codecBench(
       const { one, full } = drawInputs(context);
       const ours = { one: new Subject(work(one), plan), full: new Subject(work(full), plan) };
       const theirs = { one: new Subject(baseline(one), plan), full: new Subject(baseline(full), plan) };
-      measureTogether([ours.one, theirs.one, ours.full, theirs.full], plan);
-      return [
-        { value: median(ours.one.runs), baseline: median(theirs.one.runs) },
-        {
-          value: median(furtherOps(ours.one, ours.full)),
-          baseline: median(furtherOps(theirs.one, theirs.full)),
-        },
-      ];
+      const needsFull = namesOf(kinds.slice(1)).some(context.isWanted);
+      measureTogether([ours.one, theirs.one, ...(needsFull ? [ours.full, theirs.full] : [])], plan);
+
+      const first = { value: median(ours.one.runs), baseline: median(theirs.one.runs) };
+      if (!needsFull) return [first, SKIPPED];
+      const value = median(furtherOps(ours.one, ours.full));
+      return [first, { value, baseline: median(furtherOps(theirs.one, theirs.full)) }];
     },
   };
 }

@@ -8,7 +8,7 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import { median } from "@touchmark/core/report";
 import { Libp2pTransport, type TransportHandlers } from "@touchmark/node";
 import { createLibp2p } from "libp2p";
-import type { Bench } from "../figure.ts";
+import { type Bench, SKIPPED } from "../figure.ts";
 import type { Plan } from "../harness.ts";
 
 /**
@@ -173,22 +173,24 @@ async function withLinks<T>(prng: Prng, bytes: number, use: (ours: Link, baselin
   }
 }
 
+const ROUND_TRIP = "micro.network.round-trip";
+const FRAME_IN_A_TURN = `micro.network.frame-of-${FRAMES_PER_TURN}-in-a-turn`;
 const BASELINE_LABEL = "a plain libp2p stream";
 
 export const networkBenches: readonly Bench[] = [
   {
     kinds: [
-      { bench: "micro.network.round-trip", unit: "ns", baselineLabel: BASELINE_LABEL },
+      { bench: ROUND_TRIP, unit: "ns", baselineLabel: BASELINE_LABEL },
       {
-        bench: `micro.network.frame-of-${FRAMES_PER_TURN}-in-a-turn`,
+        bench: FRAME_IN_A_TURN,
         unit: "ns",
         baselineLabel: BASELINE_LABEL,
       },
     ],
-    run: ({ prng, plan }) =>
+    run: ({ prng, plan, isWanted }) =>
       withLinks(prng, FRAME_BYTES, async (ours, baseline) => [
-        await measure(plan, ours, baseline, 1, true),
-        await measure(plan, ours, baseline, FRAMES_PER_TURN, false),
+        isWanted(ROUND_TRIP) ? await measure(plan, ours, baseline, 1, true) : SKIPPED,
+        isWanted(FRAME_IN_A_TURN) ? await measure(plan, ours, baseline, FRAMES_PER_TURN, false) : SKIPPED,
       ]),
   },
   {

@@ -13,7 +13,7 @@ import {
   registry,
 } from "@touchmark/state";
 import type { LedgerHistory } from "../../test/support/history.ts";
-import type { Bench, Context, Measured } from "../figure.ts";
+import { type Bench, type Context, type Measured, SKIPPED } from "../figure.ts";
 import { signatureNanos } from "../verifying.ts";
 
 /**
@@ -58,7 +58,7 @@ const native = {
   isRegistrableKey: nativeIsRegistrableKey,
 };
 
-async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> {
+async function measure({ isTiny, plan, isWanted, progress }: Context): Promise<readonly Measured[]> {
   // Import lazily, because loading the stories builds a genesis.
   const { historiesOfStories } = await import("../../test/support/history.ts");
   const histories = historiesOfStories();
@@ -77,9 +77,25 @@ async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> 
     });
     for (const block of blocks) store.write(engine.applyBlock(block).writes);
   };
-  for (let round = isTiny ? 1 : ROUNDS_PER_RUN * plan.runs; round > 0; round--) histories.forEach(run);
+
+  // The first round finds the stories that have a selected operation.
+  const wanted = names.filter((name) => isWanted(`micro.operation.${name}`));
+  const executions = () => wanted.reduce((sum, name) => sum + must(times.get(name), name).length, 0);
+  const needed = histories.filter((history) => {
+    const before = executions();
+    run(history);
+    return executions() > before;
+  });
+
+  const rounds = isTiny ? 1 : ROUNDS_PER_RUN * plan.runs;
+  for (let round = 1; round < rounds; round++) {
+    progress.count(`Rounds of ${needed.length} stories`, round, rounds);
+    needed.forEach(run);
+  }
+
   const baseline = signatureNanos();
   return names.map((name) => {
+    if (!wanted.includes(name)) return SKIPPED;
     const all = must(times.get(name), name);
     return { value: median(all.slice(all.length >> 1)) * NS_PER_MS, baseline };
   });

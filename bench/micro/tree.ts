@@ -23,7 +23,7 @@ import {
   valueHashOf,
   verifyProof,
 } from "@touchmark/state";
-import { atTurn, type Bench, type Context, type Measured } from "../figure.ts";
+import { atTurn, type Bench, type Context, type Measured, SKIPPED } from "../figure.ts";
 import { type Measurable, measureTogether, Subject, type Work } from "../harness.ts";
 import { cpuMs, Laps, type Tally } from "../laps.ts";
 
@@ -162,9 +162,12 @@ const updateBench: Bench = {
   run(context) {
     const { many, block } = sizesFor(context);
     const { laps, pairsPerLeaf, tree } = updateLaps(context.prng, many, block);
+    const memory = () => ({ value: tree.memoryBytes / tree.size, baseline: PAIR_BYTES });
+    if (!context.isWanted("micro.tree.update")) return [SKIPPED, memory()];
+
     const baseline = new Laps(1, hashingLap(pairsPerLeaf, block), context.plan.runMs / 10);
     measureTogether([laps, baseline], context.plan);
-    return [measured(laps, baseline), { value: tree.memoryBytes / tree.size, baseline: PAIR_BYTES }];
+    return [measured(laps, baseline), memory()];
   },
 };
 
@@ -242,6 +245,7 @@ const HASHERS = [
 ] as const;
 
 function proofBench(name: string, sizeOf: (sizes: Sizes) => number): Bench {
+  const figureOf = (hasher: string) => `micro.tree.proof-verify-${name}-${hasher}`;
   return {
     kinds: [
       {
@@ -251,7 +255,7 @@ function proofBench(name: string, sizeOf: (sizes: Sizes) => number): Bench {
         target: { of: "value", max: 2_048 },
       },
       ...HASHERS.map(([hasher]) => ({
-        bench: `micro.tree.proof-verify-${name}-${hasher}`,
+        bench: figureOf(hasher),
         unit: "ns" as const,
         baselineLabel: "the same number of single digests",
       })),
@@ -260,19 +264,21 @@ function proofBench(name: string, sizeOf: (sizes: Sizes) => number): Bench {
       const count = sizeOf(sizesFor(context));
       const { bytes, digests, verify } = proveSome(context.prng, count);
       const pair = context.prng.bytes(PAIR_BYTES);
-      const subjects = HASHERS.map(([, hasher]) => ({
+      const subjects = HASHERS.map(([hasherName, hasher]) => ({
+        isWanted: context.isWanted(figureOf(hasherName)),
         work: new Subject(verify(hasher), context.plan),
         baseline: new Subject(() => hasher.sha256(pair), context.plan),
       }));
-      const contenders: Measurable[] = subjects.flatMap(({ work, baseline }) => [work, baseline]);
+      const contenders: Measurable[] = subjects
+        .filter((it) => it.isWanted)
+        .flatMap(({ work, baseline }) => [work, baseline]);
       measureTogether(contenders, context.plan);
       const baselineBytes = Math.floor(Math.log2(count)) * DIGEST_BYTES;
       return [
         { value: bytes, baseline: baselineBytes },
-        ...subjects.map(({ work, baseline }) => ({
-          value: median(work.runs),
-          baseline: digests * median(baseline.runs),
-        })),
+        ...subjects.map(({ isWanted, work, baseline }) =>
+          isWanted ? { value: median(work.runs), baseline: digests * median(baseline.runs) } : SKIPPED,
+        ),
       ];
     },
   };

@@ -49,6 +49,7 @@ export async function withNetwork(
   measure: (setup: MethodSetup) => Promise<readonly Measured[]>,
   options: LoadOptions = {},
 ): Promise<readonly Measured[]> {
+  context.progress.step("Starting the validators");
   const load = await Load.start({ nodes: context.validators, ...options });
   const baselines = new Baselines(load.network.directory, context);
   try {

@@ -1,7 +1,7 @@
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { quantile } from "@touchmark/core/report";
 import type { TestNetwork } from "../../test/support/network.ts";
-import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import { type Bench, type Context, type FigureKind, type Measured, measureIfWanted } from "../figure.ts";
 import { type Setup, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import type { NetworkProxy } from "./load.ts";
 import { viewChangesKind } from "./view-changes.ts";
@@ -50,26 +50,27 @@ export class DelayProxy implements NetworkProxy {
   }
 }
 
-async function measureAt(
+async function measureLatency(
   { load, baselines }: Setup,
   delayMs: number,
   { inputs }: Context,
 ): Promise<readonly Measured[]> {
   const samples = Math.ceil(inputs / 128);
-  const [ours, baselineMs]: [number[], number[]] = [[], []];
+  const ours: number[] = [];
+  const baselineMs: number[] = [];
   for (let i = 0; i < samples; i++) {
     ours.push(await load.submit(load.transfer(i), i));
     baselineMs.push(await baselines.finality());
   }
-  const count = inputs;
-  await load.sustain(Math.ceil(count / 2));
-  return [
-    { value: quantile(ours, 0.5), baseline: quantile(baselineMs, 0.5) + MESSAGES * delayMs },
-    { value: (await load.findPeak(count)).rate, baseline: await baselines.verified() },
-  ];
+  return [{ value: quantile(ours, 0.5), baseline: quantile(baselineMs, 0.5) + MESSAGES * delayMs }];
 }
 
-function kindsOf(delayMs: number): readonly FigureKind[] {
+async function measurePeak({ load, baselines }: Setup, { inputs }: Context): Promise<readonly Measured[]> {
+  await load.sustain(Math.ceil(inputs / 2));
+  return [{ value: (await load.findPeak(inputs)).rate, baseline: await baselines.verified() }];
+}
+
+function kindsOf(delayMs: number): readonly [latency: FigureKind, peak: FigureKind] {
   const name = `net.apart-${delayMs}ms`;
   return [
     {
@@ -94,7 +95,11 @@ export const delayBench: Bench = {
       const measured: Measured[] = [];
       for (const delayMs of DELAYS_MS) {
         proxy.delayMs = delayMs;
-        measured.push(...(await measureAt(setup, delayMs, context)));
+        const [latency, peak] = kindsOf(delayMs);
+        measured.push(
+          ...(await measureIfWanted(context, [latency.bench], () => measureLatency(setup, delayMs, context))),
+          ...(await measureIfWanted(context, [peak.bench], () => measurePeak(setup, context))),
+        );
       }
       return measured;
     };

@@ -2,7 +2,14 @@ import { sendOnSchedule } from "@touchmark/cli/load";
 import type { Api, SignedTransaction } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { measureProtocol, PROTOCOLS } from "@touchmark/simulator";
-import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import {
+  type Bench,
+  type Context,
+  type FigureKind,
+  type Measured,
+  measureIfWanted,
+  namesOf,
+} from "../figure.ts";
 import { until } from "../until.ts";
 import { withNetwork } from "./baselines.ts";
 import { type Load, NODES } from "./load.ts";
@@ -87,16 +94,22 @@ async function measureUnderLoad(load: Load, rate: number, pairs: number) {
   return (await Promise.all([measure(), sending]))[0];
 }
 
-async function measureReal(
-  load: Load,
-  { inputs, isTiny, repeats: runsOfOnce }: Context,
-): Promise<readonly Measured[]> {
-  const pairs = isTiny ? PAIRS_TINY : Math.ceil((PAIRS_SHARE * inputs) / runsOfOnce);
+async function measureReal(load: Load, context: Context): Promise<readonly Measured[]> {
+  const { inputs, isTiny, repeats } = context;
+  const pairs = isTiny ? PAIRS_TINY : Math.ceil((PAIRS_SHARE * inputs) / repeats);
+
   const unloaded: Measured[] = [];
-  for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
-  const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
-  const { loaded, sent } = await measureUnderLoad(load, peak / 2, pairs);
-  return [...unloaded, loaded, { value: sent, baseline: peak }];
+  for (const gap of GAPS_MS) {
+    const measure = async () => [await measureGap(load, gap, pairs)];
+    unloaded.push(...(await measureIfWanted(context, [gapKind(gap).bench], measure)));
+  }
+
+  const halfLoad = await measureIfWanted(context, namesOf(HALF_LOAD_KINDS), async () => {
+    const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
+    const { loaded, sent } = await measureUnderLoad(load, peak / 2, pairs);
+    return [loaded, { value: sent, baseline: peak }];
+  });
+  return [...unloaded, ...halfLoad];
 }
 
 /**
@@ -134,19 +147,24 @@ function reorderedKind(name: string, hasTarget: boolean): FigureKind {
   return hasTarget ? { ...kind, target: NEARLY_NONE } : kind;
 }
 
+function gapKind(gapMs: number): FigureKind {
+  return reorderedKind(`apart-${gapMs}ms`, gapMs >= 5);
+}
+
+const HALF_LOAD_KINDS: readonly FigureKind[] = [
+  reorderedKind(`apart-${HALF_LOAD_GAP_MS}ms-half-load`, true),
+  { bench: "fairness.half-load.sent", unit: "tx/s", baselineLabel: "peak throughput", isRelative: true },
+];
+
 export const fairnessBenches: readonly Bench[] = [
   {
     isOnce: true,
+    kinds: [...GAPS_MS.map(gapKind), ...HALF_LOAD_KINDS, viewChangesKind("fairness")],
+    run: (context) => withNetwork(context, ({ load }) => measureReal(load, context), { nodes: NODES }),
+  },
+  {
+    isOnce: true,
     kinds: [
-      ...GAPS_MS.map((gap) => reorderedKind(`apart-${gap}ms`, gap >= 5)),
-      reorderedKind(`apart-${HALF_LOAD_GAP_MS}ms-half-load`, true),
-      {
-        bench: "fairness.half-load.sent",
-        unit: "tx/s",
-        baselineLabel: "peak throughput",
-        isRelative: true,
-      },
-      viewChangesKind("fairness"),
       {
         bench: "fairness.byzantine-leader",
         unit: "%",
@@ -155,9 +173,6 @@ export const fairnessBenches: readonly Bench[] = [
         target: { of: "value", max: 0 },
       },
     ],
-    run: async (context) => [
-      ...(await withNetwork(context, ({ load }) => measureReal(load, context), { nodes: NODES })),
-      measureByzantineLeader(context),
-    ],
+    run: (context) => [measureByzantineLeader(context)],
   },
 ];

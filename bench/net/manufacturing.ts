@@ -1,6 +1,6 @@
 /** Measures the peak rate of the manufacturing workload, and its latency at shares of that rate. */
 import { type Manufacturing, Measurements, runLoad, type Stage, steadyStage } from "@touchmark/cli/load";
-import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import { type Bench, type Context, type FigureKind, type Measured, measureIfWanted } from "../figure.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { openFactory } from "./factory.ts";
 import { viewChangesKind } from "./view-changes.ts";
@@ -32,10 +32,12 @@ async function measureStage(
   return run;
 }
 
-async function measure(
-  { load, baselines }: MethodSetup,
-  { isTiny, combineSubmissions }: Context,
-): Promise<readonly Measured[]> {
+function figuresAt(percent: number): readonly string[] {
+  return ["p50", "p99"].map((part) => `manufacturing.at-${percent}-percent.${part}`);
+}
+
+async function measure({ load, baselines }: MethodSetup, context: Context): Promise<readonly Measured[]> {
+  const { isTiny, combineSubmissions } = context;
   const workload = await openFactory(load, combineSubmissions);
   const closedLoop = (ms: number, depth: number) =>
     measureStage(workload, { ms: isTiny ? TINY_MS : ms, rates: undefined }, isTiny ? 2 : depth);
@@ -44,11 +46,14 @@ async function measure(
   for (const depth of DEPTHS) peak = Math.max(peak, (await closedLoop(PEAK_MS, depth)).rate ?? 0);
   const results: Measured[] = [{ value: peak, baseline: await baselines.verified() }];
   const baseline = await baselines.medianFinality();
-  for (const percent of PERCENTS) {
+
+  const measureAt = async (percent: number): Promise<readonly Measured[]> => {
     const stage = steadyStage((peak * percent) / 100, isTiny ? TINY_MS : STAGE_MS);
     const { total } = await measureStage(workload, stage, OPEN_LOOP_CONCURRENCY);
-    for (const share of [0.5, 0.99]) results.push({ value: total.transactions.quantile(share), baseline });
-  }
+    return [0.5, 0.99].map((share) => ({ value: total.transactions.quantile(share), baseline }));
+  };
+  for (const percent of PERCENTS)
+    results.push(...(await measureIfWanted(context, figuresAt(percent), () => measureAt(percent))));
   return results;
 }
 
@@ -56,14 +61,8 @@ export const manufacturingBench: Bench = {
   isOnce: true,
   kinds: [
     { bench: "manufacturing.peak", unit: "req/s", baselineLabel: VERIFIED_BY_TWO },
-    ...PERCENTS.flatMap((percent) =>
-      ["p50", "p99"].map(
-        (part): FigureKind => ({
-          bench: `manufacturing.at-${percent}-percent.${part}`,
-          unit: "ms",
-          baselineLabel: SIX_MESSAGES,
-        }),
-      ),
+    ...PERCENTS.flatMap(figuresAt).map(
+      (bench): FigureKind => ({ bench, unit: "ms", baselineLabel: SIX_MESSAGES }),
     ),
     viewChangesKind("manufacturing"),
   ],

@@ -1,7 +1,14 @@
 /** Measures validator processes on this host: throughput, latency, memory and CPU time. */
 import { must } from "@touchmark/core";
 import { median, quantile } from "@touchmark/core/report";
-import type { Bench, FigureKind, Measured } from "../figure.ts";
+import {
+  type Bench,
+  type Context,
+  type FigureKind,
+  type Measured,
+  measureIfWanted,
+  namesOf,
+} from "../figure.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { breakdown, scrape } from "./breakdown.ts";
@@ -66,11 +73,9 @@ async function latenciesAt100({ load, method, sizes }: MethodSetup): Promise<rea
   return latencies.ms;
 }
 
-async function measureLatency(setup: MethodSetup): Promise<readonly Measured[]> {
-  const { baselines, method } = setup;
-  const samples = [await latenciesAt100(setup), (await method.latenciesAtRest()).ms];
+async function medianAndP99({ baselines }: MethodSetup, ms: readonly number[]): Promise<readonly Measured[]> {
   const baseline = await baselines.medianFinality();
-  return samples.flatMap((it) => [0.5, 0.99].map((share) => ({ value: quantile(it, share), baseline })));
+  return [0.5, 0.99].map((share) => ({ value: quantile(ms, share), baseline }));
 }
 
 async function measureIdle({ load, baselines }: MethodSetup, ms: number): Promise<readonly Measured[]> {
@@ -90,33 +95,50 @@ function cpuKind(bench: string): FigureKind {
   return { bench, unit: "ns", baselineLabel: "the CPU time of one signature verification" };
 }
 
+const PEAK_KINDS: readonly FigureKind[] = [
+  { bench: "net.four-validators", unit: "tx/s", baselineLabel: VERIFIED_BY_TWO },
+  {
+    bench: "net.memory",
+    unit: "MB",
+    baselineLabel: "an idle process",
+    target: { of: "value", max: MEMORY_MB_MAX },
+  },
+  cpuKind("net.transfers.cpu"),
+  ...WORKERS.map((name) => cpuKind(`net.transfers.cpu.${name}`)),
+  // The load generator, which shares the cores.
+  cpuKind("net.transfers.cpu.client"),
+  { bench: "net.transfers.loop-delay-p99", unit: "ms", baselineLabel: "an idle process" },
+];
+const AT_100 = ["net.latency-100", "net.latency-100-p99"];
+const AT_REST = ["net.latency-unloaded", "net.latency-unloaded-p99"];
+
+async function measureHeadlines(setup: MethodSetup, context: Context): Promise<readonly Measured[]> {
+  const { method } = setup;
+  context.progress.step("Warming up");
+  await method.warmUp();
+
+  const peak = await measureIfWanted(context, namesOf(PEAK_KINDS), () => measurePeak(setup));
+  const at100 = await measureIfWanted(context, AT_100, async () =>
+    medianAndP99(setup, await latenciesAt100(setup)),
+  );
+  const atRest = await measureIfWanted(context, AT_REST, async () =>
+    medianAndP99(setup, (await method.latenciesAtRest()).ms),
+  );
+  return [...peak, ...at100, ...atRest];
+}
+
 /** The headline figures. `pnpm bench net --quick` runs only this benchmark. */
 export const headlineBench: Bench = {
   isOnce: true,
   isQuick: true,
   kinds: [
-    { bench: "net.four-validators", unit: "tx/s", baselineLabel: VERIFIED_BY_TWO },
-    {
-      bench: "net.memory",
-      unit: "MB",
-      baselineLabel: "an idle process",
-      target: { of: "value", max: MEMORY_MB_MAX },
-    },
-    cpuKind("net.transfers.cpu"),
-    ...WORKERS.map((name) => cpuKind(`net.transfers.cpu.${name}`)),
-    // The load generator, which shares the cores.
-    cpuKind("net.transfers.cpu.client"),
-    { bench: "net.transfers.loop-delay-p99", unit: "ms", baselineLabel: "an idle process" },
-    ...["net.latency-100", "net.latency-100-p99", "net.latency-unloaded", "net.latency-unloaded-p99"].map(
+    ...PEAK_KINDS,
+    ...[...AT_100, ...AT_REST].map(
       (bench): FigureKind => ({ bench, unit: "ms", baselineLabel: SIX_MESSAGES }),
     ),
     viewChangesKind("net"),
   ],
-  run: (context) =>
-    withNetwork(context, async (setup) => {
-      await setup.method.warmUp();
-      return [...(await measurePeak(setup)), ...(await measureLatency(setup))];
-    }),
+  run: (context) => withNetwork(context, (setup) => measureHeadlines(setup, context)),
 };
 
 const idleBench: Bench = {

@@ -1,5 +1,12 @@
 import { mean, quantile } from "@touchmark/core/report";
-import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import {
+  type Bench,
+  type Context,
+  type FigureKind,
+  type Measured,
+  measureIfWanted,
+  namesOf,
+} from "../figure.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { type Load, type MakeTransaction, PARTIES } from "./load.ts";
@@ -74,14 +81,26 @@ async function measureLatency(
   const ms = isTiny ? OFFER_MS_TINY : inputs;
   const baselineMs = await baselines.medianFinality();
   const results: Measured[] = [{ value: peak, baseline: await baselines.verified() }];
-  for (const share of SHARES) {
+
+  const measureAt = async (share: number): Promise<readonly Measured[]> => {
     const times = hasTarget(share, shape) && !isTiny ? TARGET_DURATION_FACTOR : 1;
     await Promise.all([readNodes(load), baselines.delay()]);
     const { latencies } = await offer(load, { rate: share * peak, ms: times * ms, make, retries: true });
-    for (const part of [0.5, 0.99]) results.push({ value: quantile(latencies, part), baseline: baselineMs });
-    if (!hasTarget(share, shape)) continue;
+    const percentiles = [0.5, 0.99].map((part) => ({
+      value: quantile(latencies, part),
+      baseline: baselineMs,
+    }));
+    if (!hasTarget(share, shape)) return percentiles;
+
     const nodes = await readNodes(load);
-    results.push({ value: Math.max(...nodes.map((it) => it.delayMs)), baseline: await baselines.delay() });
+    return [
+      ...percentiles,
+      { value: Math.max(...nodes.map((it) => it.delayMs)), baseline: await baselines.delay() },
+    ];
+  };
+  for (const share of SHARES) {
+    const names = namesOf(kindsAt(share, shape));
+    results.push(...(await measureIfWanted(context, names, () => measureAt(share))));
   }
   return results;
 }
@@ -171,6 +190,25 @@ function sendLightly(load: Load, ms: number): Promise<readonly (number | undefin
   return Promise.all(Array.from({ length: Math.ceil(ms / LIGHT_EVERY_MS) }, (_, turn) => send(turn)));
 }
 
+function kindsAt(share: number, shape: Shape): readonly FigureKind[] {
+  const at = `net.${shape.name}.at-${100 * share}-percent`;
+  return [
+    {
+      bench: `${at}.p50`,
+      unit: "ms",
+      baselineLabel: SIX_MESSAGES,
+      ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
+    },
+    {
+      bench: `${at}.p99`,
+      unit: "ms",
+      baselineLabel: SIX_MESSAGES,
+      ...(hasTarget(share, shape) && { target: { of: "value", max: 1_000 } }),
+    },
+    ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`)] : []),
+  ];
+}
+
 function latencyKindsOf(shape: Shape): readonly FigureKind[] {
   const name = `net.${shape.name}`;
   return [
@@ -179,24 +217,7 @@ function latencyKindsOf(shape: Shape): readonly FigureKind[] {
       unit: "tx/s",
       baselineLabel: VERIFIED_BY_TWO,
     },
-    ...SHARES.flatMap((share): readonly FigureKind[] => {
-      const at = `${name}.at-${100 * share}-percent`;
-      return [
-        {
-          bench: `${at}.p50`,
-          unit: "ms",
-          baselineLabel: SIX_MESSAGES,
-          ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
-        },
-        {
-          bench: `${at}.p99`,
-          unit: "ms",
-          baselineLabel: SIX_MESSAGES,
-          ...(hasTarget(share, shape) && { target: { of: "value", max: 1_000 } }),
-        },
-        ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`)] : []),
-      ];
-    }),
+    ...SHARES.flatMap((share) => kindsAt(share, shape)),
     viewChangesKind(name),
   ];
 }

@@ -13,6 +13,7 @@ export function viewChangesKind(prefix: string, { hasFaults = false } = {}): Fig
     baselineLabel: "one view change",
     isRelative: true,
     isCounted: true,
+    coversAllSteps: true,
     ...(!hasFaults && { target: { of: "value", max: 0 } }),
   };
 }

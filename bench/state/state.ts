@@ -8,7 +8,7 @@ import { mean, median } from "@touchmark/core/report";
 import { directorySize } from "@touchmark/node";
 import { homePaths } from "@touchmark/node/config/home";
 import { OPS_MAX } from "@touchmark/state";
-import type { Bench, Context, FigureKind } from "../figure.ts";
+import { type Bench, type Context, type FigureKind, SKIPPED } from "../figure.ts";
 import { Load } from "../net/load.ts";
 import { Accounts } from "./accounts.ts";
 import type { Validation, ValidationPlan } from "./validation-process.ts";
@@ -22,7 +22,7 @@ const TURNS_PER_RUN = 4;
 const [NS_PER_MS, NS_PER_SECOND] = [1e6, 1e9];
 const MB_PER_KIB = 1_024 / 1e6;
 
-/** The figures at one size. Rates are transfers per second. */
+/** The figures at one size. Rates are transfers per second. A figure that is not selected may be NaN. */
 export interface StateFigures {
   readonly entries: number;
   readonly buildNanos: number;
@@ -35,7 +35,13 @@ export interface StateFigures {
   readonly coldRate: number;
 }
 
-type Settings = Pick<Context, "prng" | "plan" | "isTiny">;
+type Resources = { stop(): Promise<void> }[];
+type Settings = Pick<Context, "prng" | "plan" | "isTiny" | "isWanted" | "progress">;
+
+/** The figures that need each step. */
+const NEED_RESTARTS = ["state.restart"];
+const NEED_VALIDATION = ["state.validation", "state.validation.without-signatures", "state.validation.cold"];
+const NEED_PAYMENTS = ["state.added-memory", "state.memory", ...NEED_RESTARTS, ...NEED_VALIDATION];
 
 /** Resident memory without mapped files. */
 function megabytesOf(pid: number): number {
@@ -57,13 +63,18 @@ function setFileCache(home: string, state: "cold" | "warm"): void {
 }
 
 /** A restart lasts from `kill -9` until a payment is final. */
-async function measureNode(load: Load, { accounts, idAt }: Accounts, { prng, isTiny }: Settings) {
+async function measureNode(load: Load, { accounts, idAt }: Accounts, settings: Settings) {
+  const { prng, isTiny, isWanted, progress } = settings;
   const { network } = load;
-  const { payments, restarts } = isTiny ? TINY : FULL;
+  const sizes = isTiny ? TINY : FULL;
+  const payments = NEED_PAYMENTS.some(isWanted) ? sizes.payments : 0;
+  const restarts = NEED_RESTARTS.some(isWanted) ? sizes.restarts : 0;
+
   const idleMegabytes = megabytesOf(network.pidOf(0));
   let megabytes = idleMegabytes;
   const payees = () => Array.from({ length: OPS_MAX }, () => idAt(prng.below(accounts)));
   for (let sent = 0; sent * OPS_MAX < payments; ) {
+    progress.count("Payments", sent * OPS_MAX, payments);
     await load.submitAll(
       Array.from({ length: 8 }, () => load.transfersTo(sent++, payees())),
       0,
@@ -72,6 +83,7 @@ async function measureNode(load: Load, { accounts, idAt }: Accounts, { prng, isT
   }
   const times: number[] = [];
   for (let i = 0; i < restarts; i++) {
+    progress.count("Restarts", i, restarts);
     await network.kill(0);
     const killedAt = performance.now();
     await network.startNodes([0]);
@@ -79,7 +91,7 @@ async function measureNode(load: Load, { accounts, idAt }: Accounts, { prng, isT
     times.push(performance.now() - killedAt);
   }
   await network.kill(0, "SIGTERM");
-  return { idleMegabytes, megabytes, restartMs: median(times) };
+  return { idleMegabytes, megabytes, restartMs: restarts === 0 ? Number.NaN : median(times) };
 }
 
 /** Validates blocks in a separate process, so that the sizes do not share a heap. */
@@ -99,11 +111,10 @@ function startValidator(plan: ValidationPlan) {
   };
 }
 
-async function prepareSize(entries: number, settings: Settings, resources: { stop(): Promise<void> }[]) {
-  const { transactions, blocksPerTurn, warmingBlocks } = settings.isTiny ? TINY : FULL;
+async function prepareSize(entries: number, settings: Settings, resources: Resources) {
   const accounts = new Accounts(entries);
   const built = { buildNanos: 0, diskBytes: 0 };
-  process.stderr.write(`Building a state of ${entries} entries.\n`);
+  settings.progress.step(`Building a state of ${entries} entries`);
   const load = await Load.start({
     nodes: 1,
     async prepare(network) {
@@ -115,42 +126,71 @@ async function prepareSize(entries: number, settings: Settings, resources: { sto
   });
   resources.push(load);
   const node = await measureNode(load, accounts, settings);
-  const home = load.network.homeOf(0);
+  const figures = { entries, ...built, ...node };
+  process.stderr.write(`${JSON.stringify(figures)}\n`);
+  return { figures, home: load.network.homeOf(0) };
+}
+
+type PreparedSize = Awaited<ReturnType<typeof prepareSize>>;
+
+async function warmUpValidator({ figures, home }: PreparedSize, settings: Settings, resources: Resources) {
+  const { transactions, blocksPerTurn, warmingBlocks } = settings.isTiny ? TINY : FULL;
+  const { entries } = figures;
+  settings.progress.step(`Validating the first blocks on ${entries} entries`);
+
   setFileCache(home, "cold");
   const validator = startValidator({ home, entries, transactions, seed: settings.prng.below(entries) });
   resources.push(validator);
   const coldRate = NS_PER_SECOND / (await validator.validate(blocksPerTurn)).wholeNanos;
+
   setFileCache(home, "warm");
   await validator.validate(warmingBlocks);
-  const figures = { entries, ...built, ...node, coldRate };
-  process.stderr.write(`${JSON.stringify(figures)}\n`);
   const turns: Validation[] = [];
-  return { figures, home, validator, turns };
+  return { figures: { ...figures, coldRate }, validator, turns };
+}
+
+async function measureValidation(
+  sizes: readonly PreparedSize[],
+  settings: Settings,
+  resources: Resources,
+): Promise<readonly StateFigures[]> {
+  const states: Awaited<ReturnType<typeof warmUpValidator>>[] = [];
+  for (const size of sizes) states.push(await warmUpValidator(size, settings, resources));
+  for (const { home } of sizes.toReversed()) setFileCache(home, "warm");
+
+  // Alternate between sizes, so that other load on the host affects all of them.
+  const turnsOfEach = TURNS_PER_RUN * settings.plan.runs;
+  for (let turn = 0; turn < turnsOfEach; turn++) {
+    settings.progress.count("Turns of validation", turn, turnsOfEach);
+    for (const { validator, turns } of states) {
+      // Not measured: this block refills the CPU caches after the other processes ran.
+      await validator.validate(1);
+      turns.push(await validator.validate((settings.isTiny ? TINY : FULL).blocksPerTurn));
+    }
+  }
+
+  return states.map(({ figures, turns }) => ({
+    ...figures,
+    rate: NS_PER_SECOND / mean(turns.map((it) => it.wholeNanos)),
+    executionRate: NS_PER_SECOND / mean(turns.map((it) => it.executionNanos)),
+  }));
 }
 
 export async function measureStates(
   sizes: readonly number[],
   settings: Settings,
 ): Promise<readonly StateFigures[]> {
-  const resources: { stop(): Promise<void> }[] = [];
+  const resources: Resources = [];
   try {
-    const states: Awaited<ReturnType<typeof prepareSize>>[] = [];
+    const prepared: PreparedSize[] = [];
     // The largest comes first, so that a lack of disk space shows early.
-    for (const entries of sizes.toReversed()) states.unshift(await prepareSize(entries, settings, resources));
-    for (const { home } of states.toReversed()) setFileCache(home, "warm");
-    // Alternate between sizes, so that other load on the host affects all of them.
-    for (let i = 0; i < TURNS_PER_RUN * settings.plan.runs; i++) {
-      for (const { validator, turns } of states) {
-        // Not measured: this block refills the CPU caches after the other processes ran.
-        await validator.validate(1);
-        turns.push(await validator.validate((settings.isTiny ? TINY : FULL).blocksPerTurn));
-      }
-    }
-    return states.map(({ figures, turns }) => ({
-      ...figures,
-      rate: NS_PER_SECOND / mean(turns.map((it) => it.wholeNanos)),
-      executionRate: NS_PER_SECOND / mean(turns.map((it) => it.executionNanos)),
-    }));
+    for (const entries of sizes.toReversed())
+      prepared.unshift(await prepareSize(entries, settings, resources));
+    if (NEED_VALIDATION.some(settings.isWanted))
+      return await measureValidation(prepared, settings, resources);
+
+    const noRates = { rate: Number.NaN, executionRate: Number.NaN, coldRate: Number.NaN };
+    return prepared.map((it) => ({ ...it.figures, ...noRates }));
   } finally {
     for (const it of resources.toReversed()) await it.stop();
   }
@@ -161,6 +201,9 @@ function kindOf(name: string, unit: FigureKind["unit"], baselineLabel: string): 
 }
 
 const [AT_SMALL, AT_MEDIUM] = ["with 10,000 entries", "with 1 million entries"];
+
+const COMPARED_WITH_SMALL = ["state.added-memory", "state.memory", ...NEED_VALIDATION];
+const COMPARED_WITH_MEDIUM = ["state.restart", "state.build-per-entry", "state.disk-per-entry"];
 
 export const stateBench: Bench = {
   isOnce: true,
@@ -176,23 +219,29 @@ export const stateBench: Bench = {
   ],
   async run(context) {
     const { entries = context.isTiny ? SMALL_STATE : MEDIUM_STATE } = context;
-    const sizes = [SMALL_STATE, context.isTiny ? SMALL_STATE : MEDIUM_STATE, entries];
+    const mediumEntries = context.isTiny ? SMALL_STATE : MEDIUM_STATE;
+    const sizes = [
+      ...(COMPARED_WITH_SMALL.some(context.isWanted) ? [SMALL_STATE] : []),
+      ...(COMPARED_WITH_MEDIUM.some(context.isWanted) ? [mediumEntries] : []),
+      entries,
+    ];
     const all = await measureStates([...new Set(sizes)], context);
-    const at = (i: number) =>
-      must(
-        all.find((it) => it.entries === sizes[i]),
-        "a measured size",
-      );
-    const [small, medium, large] = [at(0), at(1), at(2)];
+
+    const [small, medium, found] = [SMALL_STATE, mediumEntries, entries].map((size) =>
+      all.find((it) => it.entries === size),
+    );
+    const large = must(found, "the measured size");
+    const against = (value: number, baseline: number | undefined) =>
+      baseline === undefined ? SKIPPED : { value, baseline };
     return [
-      { value: large.megabytes - small.idleMegabytes, baseline: small.idleMegabytes },
-      { value: large.megabytes, baseline: small.megabytes },
-      { value: large.restartMs, baseline: medium.restartMs },
-      { value: large.rate, baseline: small.rate },
-      { value: large.executionRate, baseline: small.executionRate },
-      { value: large.coldRate, baseline: small.rate },
-      { value: large.buildNanos, baseline: medium.buildNanos },
-      { value: large.diskBytes, baseline: medium.diskBytes },
+      against(large.megabytes - (small?.idleMegabytes ?? 0), small?.idleMegabytes),
+      against(large.megabytes, small?.megabytes),
+      against(large.restartMs, medium?.restartMs),
+      against(large.rate, small?.rate),
+      against(large.executionRate, small?.executionRate),
+      against(large.coldRate, small?.rate),
+      against(large.buildNanos, medium?.buildNanos),
+      against(large.diskBytes, medium?.diskBytes),
     ];
   },
 };

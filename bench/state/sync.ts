@@ -6,7 +6,14 @@ import { assert } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import type { TestNetwork } from "../../test/support/network.ts";
 import { makeUnit, passportAt } from "../../test/support/network-unit.ts";
-import type { Bench, Context, Measured } from "../figure.ts";
+import {
+  type Bench,
+  type Context,
+  type FigureKind,
+  type Measured,
+  measureIfWanted,
+  namesOf,
+} from "../figure.ts";
 import { Load } from "../net/load.ts";
 import { sendSteadily } from "../net/outage.ts";
 import { metricsOf, viewChangesKind, withViewChanges } from "../net/view-changes.ts";
@@ -69,16 +76,25 @@ async function syncNewNode(load: Load): Promise<number> {
   return syncMs;
 }
 
-async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Measured[]> {
+async function rotateAndSync(load: Load, buildMs: number, context: Context): Promise<readonly Measured[]> {
   const measure = (phase: (load: Load) => Promise<number>) =>
     withViewChanges(
       () => metricsOf(load),
       async () => [{ value: await phase(load), baseline: buildMs }],
     );
-  return [...(await measure(rotate)), ...(await measure(syncNewNode))];
+
+  // The new node syncs the state that the rotation leaves.
+  context.progress.step("Rotating the ledger secret");
+  const rotation = await measure(rotate);
+  return [
+    ...rotation,
+    ...(await measureIfWanted(context, namesOf(NEW_NODE_KINDS), () => measure(syncNewNode))),
+  ];
 }
 
-async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes, rate }: Context) {
+async function run(context: Context) {
+  const { isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes, rate } = context;
+  context.progress.step(`Building a state of ${entries} entries`);
   let buildMs = 0;
   const prepare = async (created: TestNetwork) => {
     const startedAt = performance.now();
@@ -98,7 +114,7 @@ async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validator
     for (const it of network.validators) await load.submit(load.transfer(it), it);
     const done = new AbortController();
     const [measured] = await Promise.all([
-      rotateAndSync(load, buildMs).finally(() => done.abort()),
+      rotateAndSync(load, buildMs, context).finally(() => done.abort()),
       sendSteadily(load, nodes, done.signal, rate),
     ]);
     return measured;
@@ -107,15 +123,18 @@ async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validator
   }
 }
 
-const BUILD = { unit: "ms", baselineLabel: "building the state directly", isRelative: true } as const;
+function kindsOf(bench: string): readonly FigureKind[] {
+  return [
+    { bench, unit: "ms", baselineLabel: "building the state directly", isRelative: true },
+    // Each step counts its own view changes.
+    { ...viewChangesKind(bench), coversAllSteps: false },
+  ];
+}
+
+const NEW_NODE_KINDS = kindsOf("sync.new-node");
 
 export const syncBench: Bench = {
   isOnce: true,
-  kinds: [
-    { bench: "sync.rotation", ...BUILD },
-    viewChangesKind("sync.rotation"),
-    { bench: "sync.new-node", ...BUILD },
-    viewChangesKind("sync.new-node"),
-  ],
+  kinds: [...kindsOf("sync.rotation"), ...NEW_NODE_KINDS],
   run,
 };

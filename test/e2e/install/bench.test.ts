@@ -24,6 +24,34 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
   expect(await bench("compare", results, results)).toMatch(/^block\.one-core .* 0 %/m);
 });
 
+test.each([
+  [
+    "block",
+    "block.no-verify",
+    ["Preparing a chain of 200 accounts", "Blocks on one core, without verification"],
+  ],
+  [
+    "block",
+    "envelope.64",
+    [
+      "Preparing a chain of 200 accounts",
+      "Signing blocks of 2 transactions",
+      "Running 3 blocks on two cores",
+    ],
+  ],
+  ["scale", "scale.validators-7", ["Simulating 4 validators", "Simulating 7 validators"]],
+  ["state", "state.disk-per-entry", ["Run 1 of 1", "Building a state of 10000 entries"]],
+])("bench %s --only %s runs only the steps of that figure", async (suite, figure, steps) => {
+  const { stdout, stderr } = await runBench([suite, "--tiny", "--json", "--runs", "1", "--only", figure]);
+  const { bench: name, ratio } = JSON.parse(stdout);
+  expect(name).toBe(figure);
+  expect(ratio).toBeGreaterThan(0);
+
+  // A slow host repeats lines, and adds some.
+  const reported = new Set(stderr.match(/(?<=^\[\d+ s\] )(?!Still running)[^:\n]+/gm));
+  expect([...reported]).toEqual(steps);
+});
+
 test("bench state builds a state, restarts a node on it and validates blocks", async () => {
   const lines = (await bench("state", "--tiny", "--json", "--runs", "1")).trimEnd().split("\n");
   const values = new Map(lines.map((line) => JSON.parse(line)).map((it) => [it.bench, it.value]));
