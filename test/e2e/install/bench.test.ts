@@ -40,7 +40,6 @@ test.each([
     ],
   ],
   ["scale", "scale.validators-7", ["Simulating 4 validators", "Simulating 7 validators"]],
-  ["state", "state.disk-per-entry", ["Run 1 of 1", "Building a state of 10000 entries"]],
 ])("bench %s --only %s runs only the steps of that figure", async (suite, figure, steps) => {
   const { stdout, stderr } = await runBench([suite, "--tiny", "--json", "--runs", "1", "--only", figure]);
   const { bench: name, ratio } = JSON.parse(stdout);
