@@ -75,7 +75,10 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       ["--protocol", join(ROOT, "packages/simulator/native/flags.ts")],
       "must export rules, a function createReplica",
     ],
-    [["compare", "--validators", "4"], "must be an experiment file, or an example: five-regions, one-host."],
+    [
+      ["compare", "--validators", "4"],
+      "must be an experiment file, or an example: five-regions, loaded-regions, one-host.",
+    ],
     [["compare", "a/experiment.json", "--out", "a"], "would overwrite a/experiment.json"],
     [
       ["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')],
@@ -138,6 +141,19 @@ test("sim compare measures named forks with several seeds, and its summary follo
     expect(Number(it["recovery_ms"])).toBeGreaterThan(500);
   expect(read("recovery-ms-five-regions-honest-leader.svg")).toMatch(/^<svg.*>late<.*>&lt;pbft&gt;</s);
   expect(read("report.html")).not.toContain("NaN");
+
+  // The chart has the costs under an honest leader, and the swaps under a Byzantine one.
+  const panels = read("cost-and-gain.svg").split("<svg").slice(2);
+  const plotted = (panel = "") => Number(/&lt;pbft&gt;: ([\d,.]+) at 4/.exec(panel)?.[1]?.replace(",", ""));
+  const [honest, byzantine] = summary.filter((it) => it["protocol"] === "<pbft>");
+  const costs = ["latency_mean_ms", "messages_per_tx", "bytes_per_tx"].map((it) => honest?.[it]);
+  const expected = [...costs, byzantine?.["unfair_percent"]].map((it) => expect.closeTo(Number(it), -0.5));
+  expect(panels.map(plotted)).toEqual(expected);
+
+  // A fork does not inherit Touchmark's assumptions.
+  expect(read("report.html")).toMatch(/<h3>late<\/h3><ul><li>Not stated/);
+  expect(read("report.html")).toMatch(/<h3>tendermint<\/h3>.*No pipelining/);
+  expect(read("report.html")).toMatch(/<h3>&lt;pbft&gt;<\/h3>.*same pipelining/);
 });
 
 test("the researcher's page gives a figure, and the experiment in the output repeats every file", () => {

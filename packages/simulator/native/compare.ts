@@ -8,6 +8,8 @@ import { describeCode } from "./code-version.ts";
 import type { RunRequest } from "./compare-worker.ts";
 import { type Case, type Point, pointOf, type Run } from "./comparison-metrics.ts";
 import {
+  type Assumptions,
+  assumptionsText,
   comparisonTable,
   createDirectory,
   EXPERIMENT_FILE,
@@ -24,9 +26,11 @@ import {
 } from "./experiment.ts";
 import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
 import { JOBS_MAX } from "./options.ts";
+import { loadProtocol } from "./protocol.ts";
 import { WorkerFailure } from "./search.ts";
 
 const OUT = "out/sim";
+const NO_ASSUMPTIONS = ["Not stated. A fork can export them as simulation.assumptions."];
 
 function help(): string {
   return `Usage: sim compare EXPERIMENT [flags]
@@ -73,6 +77,15 @@ async function runAll(workers: readonly Worker[], requests: readonly RunRequest[
   return runs;
 }
 
+async function assumptionsOf({ protocols }: Experiment, known: KnownProtocols): Promise<Assumptions> {
+  const assumptions = new Map<string, readonly string[]>();
+  for (const [name, nameOrPath] of Object.entries(protocols)) {
+    const protocol = await loadProtocol(known.get(nameOrPath) ?? nameOrPath);
+    assumptions.set(name, protocol.assumptions ?? NO_ASSUMPTIONS);
+  }
+  return assumptions;
+}
+
 /** Prints a table and rewrites the files after each case, so that an interrupted comparison keeps its results. */
 async function runExperiment(
   experiment: Experiment,
@@ -83,6 +96,9 @@ async function runExperiment(
   const { seeds, pairs } = experiment;
   const conditions = conditionsOf(experiment);
   const protocols = Object.entries(experiment.protocols);
+  const assumptions = await assumptionsOf(experiment, known);
+  console.log(assumptionsText(assumptions));
+
   const workers = Array.from(
     { length: Math.min(jobs, seeds.length) },
     () => new Worker(new URL("./compare-worker.ts", import.meta.url)),
@@ -97,7 +113,7 @@ async function runExperiment(
         points.push(pointOf(it, protocol, await runAll(workers, requests)));
       }
       console.log(comparisonTable(it, points.slice(-protocols.length)));
-      writeComparison(out, points, experiment);
+      writeComparison(out, points, experiment, assumptions);
     }
   } finally {
     await Promise.all(workers.map((it) => it.terminate()));

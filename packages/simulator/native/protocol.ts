@@ -64,10 +64,13 @@ export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   if (defect !== undefined) throw new UsageError(`${nameOrPath} ${defect}.`);
   const { createReplica = TOUCHMARK.createReplica, rules, simulation } = fork;
   if (rules !== undefined) requireFastElection(rules, nameOrPath);
-  const protocol: Protocol = { ...TOUCHMARK, ...simulation, createReplica, rules };
+  const protocol: Protocol = { ...TOUCHMARK, assumptions: undefined, ...simulation, createReplica, rules };
   const { properties, excludedProperties = [] } = protocol;
   if (![properties, excludedProperties].every(Array.isArray))
     throw new UsageError(`In ${nameOrPath}, properties and excludedProperties must be arrays of names.`);
+  const { assumptions = [] } = protocol;
+  if (!Array.isArray(assumptions) || assumptions.some((it) => typeof it !== "string"))
+    throw new UsageError(`In ${nameOrPath}, assumptions must be an array of sentences.`);
   const unknown = [...properties, ...excludedProperties].find((it) => !PROPERTY_NAMES.includes(it));
   if (unknown !== undefined)
     throw new UsageError(

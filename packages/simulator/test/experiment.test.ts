@@ -120,7 +120,9 @@ describe("an experiment file", () => {
   });
 
   test("that is missing or is not JSON is rejected", async () => {
-    await expect(readExperiment("six-regions")).rejects.toThrow("or an example: five-regions, one-host.");
+    await expect(readExperiment("six-regions")).rejects.toThrow(
+      "or an example: five-regions, loaded-regions, one-host.",
+    );
     await expect(readText("{,}")).rejects.toThrow(/a\.json as JSON.*line 1 column 2/);
   });
 });

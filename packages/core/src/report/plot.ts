@@ -124,6 +124,11 @@ function legendPositions(names: readonly string[], width: number): readonly Poin
   });
 }
 
+function svgStart(width: number, height: number, escapedTitle: string): string {
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapedTitle}" font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#222">
+<rect width="${width}" height="${height}" fill="#fff"/>`;
+}
+
 /** An SVG image, which can be part of a page or a file of its own. It is an empty string without points. */
 export function linePlot(plot: Plot): string {
   const series = plot.series
@@ -184,10 +189,32 @@ export function linePlot(plot: Plot): string {
       : [`<text x="${LEFT}" y="${legendEnd + 6}" font-style="italic">${escapeHtml(plot.note)}</text>`];
   const height = legendEnd + note.length * LEGEND_ROW;
   const title = escapeHtml(plot.title);
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}" font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#222">
-<rect width="${width}" height="${height}" fill="#fff"/><text x="${width / 2}" y="20" text-anchor="middle" font-size="14" font-weight="600">${title}</text>
+  return `${svgStart(width, height, title)}<text x="${width / 2}" y="20" text-anchor="middle" font-size="14" font-weight="600">${title}</text>
 <text x="${(LEFT + right) / 2}" y="${HEIGHT - 8}" text-anchor="middle">${escapeHtml(plot.x.label)}</text>
 <text transform="translate(14 ${(TOP + bottom) / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(plot.y.label)}</text>
 ${[...grid, ...lines, ...note].join("\n")}
+</svg>`;
+}
+
+const GRID_COLUMNS = 2;
+/** The space above a grid for its title, and below it for its note. */
+const GRID_MARGIN = 32;
+
+/** One SVG image with several narrow plots. It omits those without points. */
+export function plotGrid(title: string, plots: readonly Omit<Plot, "isNarrow">[], note: string): string {
+  const images = plots.map((it) => linePlot({ ...it, isNarrow: true })).filter((it) => it !== "");
+  const rowHeight = Math.max(0, ...images.map((it) => Number(/ height="(\d+)"/.exec(it)?.[1])));
+  const panels = images.map((image, at) => {
+    const x = (at % GRID_COLUMNS) * NARROW;
+    const y = GRID_MARGIN + Math.floor(at / GRID_COLUMNS) * rowHeight;
+    return `<g transform="translate(${x} ${y})">${image}</g>`;
+  });
+
+  const width = GRID_COLUMNS * NARROW;
+  const height = Math.ceil(images.length / GRID_COLUMNS) * rowHeight + 2 * GRID_MARGIN;
+  return `${svgStart(width, height, escapeHtml(title))}
+<text x="${width / 2}" y="22" text-anchor="middle" font-size="16" font-weight="600">${escapeHtml(title)}</text>
+${panels.join("\n")}
+<text x="${width / 2}" y="${height - 12}" text-anchor="middle" font-style="italic">${escapeHtml(note)}</text>
 </svg>`;
 }

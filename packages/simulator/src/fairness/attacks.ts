@@ -17,7 +17,7 @@ import type { Pair, PairTracker } from "./pairs.ts";
 
 type AnyReplica = StateMachine<Input, Effect>;
 
-/** How long a leader holds something back. Touchmark's validators allow a batch 250 ms (V-2). */
+/** How long Touchmark's leader holds a batch back. The validators allow 250 ms (V-2). */
 const HOLD = 150n * MILLISECOND;
 
 function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean {
@@ -52,6 +52,8 @@ export function createReorderingReplica(
   pairTracker: PairTracker,
 ): AnyReplica {
   if (!isMember(colluders, config)) return replica;
+  // Only the view timeout limits this leader, and the block needs the other half.
+  const hold = config.params.viewTimeout / 2n;
   const seconds = new Set<string>();
   let held: readonly { readonly body: CheckedBody; readonly key: string; readonly until: bigint }[] = [];
   const awaitsSecond = (key: string) =>
@@ -60,7 +62,7 @@ export function createReorderingReplica(
     const arrived = (input.kind === "checked" ? input.bodies : []).map((body) => ({
       body,
       key: bytesToKey(body.transaction?.txid ?? new Uint8Array()),
-      until: input.now + HOLD,
+      until: input.now + hold,
     }));
     const favoured = arrived.filter((it) => pairTracker.isSecond(it.key));
     for (const it of favoured) seconds.add(it.key);

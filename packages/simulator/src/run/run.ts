@@ -29,6 +29,8 @@ export interface Protocol {
   readonly hasSnapshots?: boolean;
   /** For each name of a `custom` message, the PBFT message that has the same role. Both match the same filters. */
   readonly messageRoles?: Readonly<Record<string, string>>;
+  /** What a reader must know to interpret the protocol's figures. `sim compare` prints these sentences. */
+  readonly assumptions?: readonly string[] | undefined;
 }
 
 /** Leader-ordered PBFT guarantees safety and liveness, but not a fair order. */
@@ -39,12 +41,30 @@ const BASELINE_PROPERTIES: readonly PropertyName[] = [
   "progress",
 ];
 
+const FAULT_MODEL =
+  "Safe while at most f of 3f + 1 validators are Byzantine. Progress also needs bounded message delays.";
+
+const TOUCHMARK_ASSUMPTIONS = [
+  FAULT_MODEL,
+  "The validators' receive timestamps decide the order. Fairness holds only up to the difference between correct clocks.",
+  "Up to 4 blocks are in flight. A proposal waits for its parent's finality, but at most 100 ms. Blocks are executed speculatively.",
+  "Validators replace a leader that omits transactions. They exchange complaints first, which adds a message delay to recovery.",
+];
+
+const BASELINE_ASSUMPTIONS = [
+  FAULT_MODEL,
+  "The leader decides the order. Nothing detects a leader that reorders or omits transactions while it makes blocks.",
+  "It has the same pipelining, batching, speculative execution, transaction gossip, timeouts and message formats as Touchmark.",
+  "The leader sends a block's transaction ids in a separate message. There are no complaints, checkpoints or validator changes, and timeouts do not adapt to slow hosts.",
+];
+
 export const DEFAULT_PROTOCOL = "touchmark";
 
 export const TOUCHMARK: Protocol = {
   createReplica: (config, rules) => new Replica(config, rules),
   properties: PROPERTY_NAMES,
   hasEpochs: true,
+  assumptions: TOUCHMARK_ASSUMPTIONS,
 };
 
 export const PROTOCOLS: ReadonlyMap<string, Protocol> = new Map<string, Protocol>([
@@ -55,6 +75,7 @@ export const PROTOCOLS: ReadonlyMap<string, Protocol> = new Map<string, Protocol
       createReplica: (config) => new LeaderOrdered(config),
       properties: BASELINE_PROPERTIES,
       hasEpochs: false,
+      assumptions: BASELINE_ASSUMPTIONS,
     },
   ],
 ]);
