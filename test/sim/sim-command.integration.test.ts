@@ -144,7 +144,8 @@ test("sim compare measures named forks with several seeds, and its summary follo
 
   // The chart has the costs under an honest leader, and the swaps under a Byzantine one.
   const panels = read("cost-and-gain.svg").split("<svg").slice(2);
-  const plotted = (panel = "") => Number(/&lt;pbft&gt;: ([\d,.]+) at 4/.exec(panel)?.[1]?.replace(",", ""));
+  const plotted = (panel = "") =>
+    Number(/&lt;pbft&gt;(?:, unfair)?: ([\d,.]+) at 4/.exec(panel)?.[1]?.replace(",", ""));
   const [honest, byzantine] = summary.filter((it) => it["protocol"] === "<pbft>");
   const costs = ["latency_mean_ms", "messages_per_tx", "bytes_per_tx"].map((it) => honest?.[it]);
   const expected = [...costs, byzantine?.["unfair_percent"]].map((it) => expect.closeTo(Number(it), -0.5));

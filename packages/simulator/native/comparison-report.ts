@@ -129,10 +129,13 @@ function costAndGainChart(points: readonly Point[], experiment: Experiment): str
   const unfair = seriesOf(metricNamed("unfair_percent"), attacked);
   const swapped = seriesOf(metricNamed("swapped_percent"), attacked);
   const gain = {
-    title: "Gain: unfair swaps by a front-running leader",
+    title: "Gain: fewer swaps by a front-running leader",
     x,
     y: { label: "Pairs swapped (%)", ticks: PERCENT_TICKS },
-    series: [...unfair, ...swapped.map((it) => ({ ...it, name: `${it.name}, all swaps`, isDashed: true }))],
+    series: [
+      ...unfair.map((it) => ({ ...it, name: `${it.name}, unfair` })),
+      ...swapped.map((it) => ({ ...it, name: `${it.name}, all`, isDashed: true })),
+    ],
   };
 
   const { name, seeds, pairs, transactionsPerSecond } = experiment;
@@ -205,7 +208,10 @@ try to swap each pair. Where leaders take turns, as in Tendermint, the correct v
     `<h2 id="experiment">Experiment</h2><p><a href="${EXPERIMENT_FILE}">${EXPERIMENT_FILE}</a></p><pre>${escapeHtml(experimentText)}</pre>`,
   );
   write(EXPERIMENT_FILE, experimentText);
-  write("report.html", htmlPage("Consensus protocols compared", parts));
+  write(
+    "report.html",
+    htmlPage("Consensus protocols compared", parts, "h3 { font-size: 15px; margin: 12px 0 0 }"),
+  );
   write("summary.csv", summaryCsv(points));
   write("runs.csv", runsCsv(points));
 }
