@@ -1,8 +1,10 @@
 /** Comparisons attribute every difference to the ordering, so both protocols must pass the same tests here. */
-import { must } from "@touchmark/core";
+import { assert, must, Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { LeaderChain } from "../src/baseline/chain.ts";
 import { type Plan, quietPlan } from "../src/plan/plan.ts";
-import { PROTOCOLS, runPlan } from "../src/run/run.ts";
+import { Cluster } from "../src/run/cluster.ts";
+import { PROTOCOLS, runPlan, TOUCHMARK } from "../src/run/run.ts";
 import type { RunEvent } from "../src/world/events.ts";
 import { MILLIS, SECONDS, type SimTime } from "../src/world/time.ts";
 
@@ -87,4 +89,36 @@ describe.each(["touchmark", "leader-ordered"])("%s", (name) => {
     expect(events.some((it) => it.kind === "sent" && it.message.kind === "commit")).toBe(true);
     expect(events.filter((it) => it.kind === "final")).toHaveLength(4);
   });
+});
+
+test("a block of the baseline can list more transactions than one batch, up to Touchmark's block limit", () => {
+  const plan = quietPlan({ seed: 1, validators: 4 });
+  const { world } = new Cluster({ plan, createReplica: TOUCHMARK.createReplica });
+  const { genesis, prng } = world;
+  const params = { ...plan.params, blockTransactionsMax: 1_100 };
+  const chain = new LeaderChain({
+    chain: world.chain,
+    genesis,
+    params,
+    signer: world.signerOf(world.keyAt(0)),
+  });
+  for (let count = 0; count < 1_300; count++) {
+    const { metadata } = world.pool.create(
+      prng,
+      new Uint8Array(),
+      Nanos.of(genesis.time + params.ttl),
+      1,
+      false,
+    );
+    chain.addTransaction(metadata, genesis.time);
+  }
+
+  const { cut, batches } = chain.createCut(chain.tip, chain.takeNext(chain.tip), genesis.time);
+  for (const batch of batches) chain.addBatch(batch);
+  const evaluation = chain.evaluate(chain.tip, cut, ZERO_DIGEST);
+  assert(evaluation.kind === "ready", "the leader's own block must be valid");
+
+  expect(batches.map((it) => it.sightings.length)).toEqual([1_024, 76]);
+  expect(evaluation.candidate.isFull).toBe(true);
+  expect(chain.takeNext(evaluation.candidate)).toHaveLength(200);
 });
