@@ -26,6 +26,7 @@ const MEANINGS: Readonly<Record<PropertyName, string>> = {
   evidence: "equivocation is reported, and no correct validator is accused",
   complaints: "hosts leave a view exactly when enough validators oppose it",
   progress: "after all faults end, transactions are ordered in bounded time",
+  "idle-work": "an idle cluster creates few blocks, messages and stored bytes",
 };
 
 const NAME_WIDTH = Math.max(...PROPERTY_NAMES.map((it) => it.length));

@@ -108,6 +108,13 @@ describe("runScenario", () => {
     expect(runScenario(parse(`${passed}\nexpect delivered A within 100 ms`))).toEqual([]);
   });
 
+  test("waits for a disk until the messages that depend on it are sent", () => {
+    const signed = "validators 4, disk takes 20 ms\nsubmit A to 0\nwait until preprepare is signed";
+    const isSent = (text: string) => traceOf(text).some((line) => line.includes("> 1 preprepare"));
+    expect(isSent(signed)).toBe(false);
+    expect(isSent(`${signed}\nwait until disk at 0 is synced`)).toBe(true);
+  });
+
   test("describes each kind of unmet expectation", () => {
     const found = (line: string) =>
       runScenario(parse(`${QUIET}\nsubmit B to 1\n${line}`)).map((it) => it.detail);

@@ -8,6 +8,7 @@ import { Complaints } from "./complaints.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
 import { ElectionIsFollowed } from "./election.ts";
 import { EvidenceIsReported } from "./evidence.ts";
+import { IdleWork } from "./idle-work.ts";
 import { inclusion } from "./inclusion.ts";
 import { LaneCensorship } from "./lane-censorship.ts";
 import { laneIntegrity } from "./lane-integrity.ts";
@@ -96,6 +97,7 @@ function createProperties(log: RunLog): readonly Property[] {
     new EvidenceIsReported(log),
     new Complaints(log),
     new Progress(log),
+    new IdleWork(log),
   ];
   assert(
     properties.every((it, i) => it.name === PROPERTY_NAMES[i]),

@@ -22,6 +22,7 @@ export const PROPERTY_NAMES = [
   "evidence",
   "complaints",
   "progress",
+  "idle-work",
 ] as const;
 
 export type PropertyName = (typeof PROPERTY_NAMES)[number];

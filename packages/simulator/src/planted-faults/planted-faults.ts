@@ -13,7 +13,7 @@ import {
   type WalRecord,
 } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
-import { Duration, type Epoch, SECOND } from "@touchmark/core";
+import { bytesToKey, Duration, type Epoch, SECOND } from "@touchmark/core";
 
 /** O-1: uses the lower median of the available timestamps, which a single Byzantine lane can shift. */
 export const MEDIAN_TIMESTAMP: OrderRules = {
@@ -104,6 +104,14 @@ function withHighestCertificate(records: readonly WalRecord[]): readonly WalReco
     if (it.kind === "certificate") highest = Math.max(highest, it.certificate.height);
   }
   return records.filter((it) => it.kind !== "certificate" || it.certificate.height === highest);
+}
+
+/** Violates P-7, which requires a cut's certificate of the latest view to survive a restart. */
+function withFirstCertificates(records: readonly WalRecord[]): readonly WalRecord[] {
+  const certificates = records.filter((it) => it.kind === "certificate");
+  const byCut = Map.groupBy(certificates, (it) => bytesToKey(it.certificate.digest));
+  const later = new Set<WalRecord>([...byCut.values()].flatMap((it) => it.slice(1)));
+  return records.filter((it) => !later.has(it));
 }
 
 /** Violates Y-1, which requires a checkpoint to carry over the earlier WAL records that are still needed. */
@@ -202,6 +210,13 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     {
       description: "P-7: only the highest certificate survives a crash",
       hostBehaviour: { recover: withHighestCertificate },
+    },
+  ],
+  [
+    "first-certificate-only",
+    {
+      description: "P-7: only the first certificate of each cut survives a crash",
+      hostBehaviour: { recover: withFirstCertificates },
     },
   ],
   [

@@ -118,6 +118,8 @@ function detailToText(event: RunEvent): string {
       return `signed ${messageToText(event.message)}`;
     case "complaintRepeated":
       return "repeated its complaint";
+    case "persisted":
+      return `wrote a WAL record: ${event.record.kind}`;
     case "sent":
       return `> ${event.to} ${messageToText(event.message)}`;
     case "received":

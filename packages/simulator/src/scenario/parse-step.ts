@@ -40,7 +40,8 @@ function parseExpect(tokens: Tokens, maxHost: number): BareStep {
   if (tokens.accept("recovery")) {
     const heights = tokens.accept("with") ? tokens.number("a number of heights", COUNT_MAX) : undefined;
     if (heights !== undefined) tokens.expect("more heights");
-    return { kind: "recovery", heights: heights ?? 1 };
+    const idleFor = tokens.accept("then idle for") ? tokens.duration() : 0;
+    return { kind: "recovery", heights: heights ?? 1, idleFor };
   }
   const expectation = parseExpectation(tokens, maxHost);
   return { kind: "expect", expectation, within: tokens.accept("within") ? tokens.duration() : 0 };
@@ -65,6 +66,12 @@ function parseCheckpointWait(tokens: Tokens, maxHost: number): BareStep {
   };
 }
 
+function parseDiskWait(tokens: Tokens, maxHost: number): BareStep {
+  const host = tokens.number("a host number", maxHost);
+  tokens.expect("is synced");
+  return { kind: "waitForDisk", host };
+}
+
 function parseAction(tokens: Tokens, maxHost: number): BareStep {
   if (tokens.hasNumber) return parseHostAction(tokens, maxHost);
   if (tokens.accept("run")) return { kind: "run", length: tokens.duration() };
@@ -77,6 +84,7 @@ function parseAction(tokens: Tokens, maxHost: number): BareStep {
     if (tokens.accept(kind)) return { kind, hosts: tokens.numbers("a host number", maxHost) };
   }
   if (tokens.accept("wait until checkpoint")) return parseCheckpointWait(tokens, maxHost);
+  if (tokens.accept("wait until disk at")) return parseDiskWait(tokens, maxHost);
   if (tokens.accept("wait until")) return parseWait(tokens, maxHost);
   if (tokens.accept("slow")) return parseSlowdown(tokens, maxHost);
   if (tokens.accept("wipe")) {

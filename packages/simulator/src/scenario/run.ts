@@ -24,6 +24,9 @@ const READY_BYTES = 200;
 const DUPLICATION = 0.02;
 const TIME_PER_TRANSACTION = 20 * MICROS;
 const RECOVERY_TIME_MIN = 60 * SECONDS;
+const DISK_WAIT_MAX = 5 * SECONDS;
+/** The properties that hold only once all faults have ended. */
+const AFTER_HEALING: readonly string[] = ["progress", "idle-work"];
 
 function speedOf({ min, max }: Range): { readonly min: SimTime; readonly spread: SimTime } {
   return { min, spread: max - min };
@@ -159,6 +162,9 @@ export class ScenarioRun {
         cluster.run(at + step.within, () => this.awaited !== undefined);
         this.waiting = undefined;
         break;
+      case "waitForDisk":
+        this.waitForDisk(step.host);
+        break;
       case "submit":
         this.submit(step);
         break;
@@ -197,6 +203,7 @@ export class ScenarioRun {
         return this.isMet(step, this.expect(step));
       case "recovery":
         this.recover(step.heights);
+        if (step.idleFor > 0) this.idle(step.idleFor);
         break;
     }
     return true;
@@ -205,7 +212,7 @@ export class ScenarioRun {
   finish(): RunResult {
     const { cluster } = this;
     // Without `expect recovery` the faults may never end, so the scenario states its own deadlines.
-    const check = this.check ?? this.startCheck(cluster.plan, (it) => it !== "progress");
+    const check = this.check ?? this.startCheck(cluster.plan, (it) => !AFTER_HEALING.includes(it));
     const counts = this.counter.counts(cluster.now, cluster.world.scheduler.count);
     // A wrong election explains every other failure of its run.
     const rank = ({ property }: RunViolation) => (property === "election" ? 0 : 1);
@@ -242,6 +249,20 @@ export class ScenarioRun {
     const deadline = now + Math.max(RECOVERY_TIME_MIN, leadersMax * toSimTime(plan.params.viewTimeoutMax));
     const targetHeight = cluster.newestState.height + heights;
     cluster.runToEnd(this.startCheck({ ...plan, healedAt: now, deadline, targetHeight }).ending);
+  }
+
+  /** Byzantine hosts can cause work at any time, so they stop too. */
+  private idle(length: SimTime): void {
+    const { cluster } = this;
+    const hosts = cluster.hosts.filter((it) => !it.isCorrect).map((it) => it.number);
+    cluster.apply({ kind: "crash", hosts, at: cluster.now });
+    cluster.run(cluster.now + length);
+  }
+
+  private waitForDisk(host: number): void {
+    const { disk } = this.host(host);
+    const { size } = disk;
+    this.cluster.run(this.cluster.now + DISK_WAIT_MAX, () => disk.durableSize >= size);
   }
 
   private jumpClock(host: number, by: number): void {

@@ -87,7 +87,8 @@ export type Step = { readonly line: number; readonly text: string } & (
       readonly factor: number;
     }
   | { readonly kind: "wipe"; readonly host: number; readonly keptRecords: number }
-  | { readonly kind: "recovery"; readonly heights: number }
+  | { readonly kind: "recovery"; readonly heights: number; readonly idleFor: SimTime }
+  | { readonly kind: "waitForDisk"; readonly host: number }
   | { readonly kind: "clock"; readonly host: number; readonly by: number }
   | {
       readonly kind: "propose";

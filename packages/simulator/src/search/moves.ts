@@ -36,6 +36,13 @@ const OTHER_TRAFFIC = [
   "finality committed",
   "everything",
 ];
+/** The messages from which a restarted host could learn again what it knew before. */
+const REMINDERS = [
+  "prepare commit committed final finality block snapshot",
+  "preprepare prepare commit committed final finality block snapshot viewChange newView",
+  "preprepare prepare commit committed final finality block snapshot viewChange newView",
+  "batch body cut block",
+];
 /** A host signs a COMMIT when it has a prepare certificate, and a FINAL with it or after the commit (P-11). */
 const SIGNED = ["preprepare", "prepare", "prepare", "commit", "commit", "commit", "final"];
 /** A single move can produce this many heights. */
@@ -223,6 +230,34 @@ export class Moves {
     if (isLost || this.prng.chance(0.7)) yield `wait until ${kind} from ${host} is sent within 100 ms`;
     if (isLost) yield `run 1 ns, pass ${kind} from ${host}`;
     yield* this.crash(this.prng.chance(0.7) ? [host] : this.correct);
+  }
+
+  /**
+   * Restarts a host directly after an event. Peers would soon repair what it has forgotten, so it often has to
+   * act on its disk alone first.
+   */
+  *restartAfterEvent(host: number): Statements {
+    const { prng } = this;
+    const others = this.others([host]).join(" ");
+    if (prng.chance(0.2)) yield `drop everything from ${host}`;
+    if (prng.chance(0.8)) yield `wait until disk at ${host} is synced`;
+
+    const hosts = prng.chance(0.7) ? [host] : this.correct;
+    yield `crash ${hosts.join(" ")}, heal`;
+    if (prng.chance(0.25)) {
+      yield* this.crash(hosts);
+      return;
+    }
+
+    // The host misses the messages that are in flight, and those that peers send again.
+    yield `drop ${prng.pick(REMINDERS)} from ${others} to ${host}`;
+    if (prng.chance(0.7)) yield `drop ${prng.pick(PHASES.slice(0, -1))}`;
+    yield `run ${prng.pick([0, 100, 100])} ms, restart ${hosts.join(" ")}`;
+
+    // New work makes it vote. If a phase is blocked, it must report what it remembers in a view change.
+    yield `submit A to ${this.correct.join(" ")}`;
+    yield `wait until viewChange from ${host} is sent within ${prng.pick([1, 5, 5])} s`;
+    if (prng.chance(0.5)) yield* this.repair();
   }
 
   /** Stops the current view at one phase for some hosts, and interferes with the view change that follows. */

@@ -50,6 +50,8 @@ export type RunEvent = {
   | { readonly kind: "signed"; readonly message: Message }
   /** P-12: the replica has just repeated its complaint. A slow disk may delay the `sent` events. */
   | { readonly kind: "complaintRepeated" }
+  /** The replica has appended this record to its WAL. It is not durable yet. */
+  | { readonly kind: "persisted"; readonly record: WalRecord }
   | { readonly kind: "sent"; readonly message: Message; readonly to: number }
   | {
       readonly kind: "received";

@@ -16,6 +16,7 @@ import {
   serveFromArchive,
   startingPoint,
   type ValidatorKey,
+  type WalRecord,
 } from "@touchmark/consensus";
 import {
   assert,
@@ -352,7 +353,7 @@ export class Host implements Endpoint {
     if (isOutgoing(effect)) this.reportSignature(effect.message);
     switch (effect.kind) {
       case "persist":
-        disk.append(effect.record);
+        this.persist(effect.record);
         // P-13: a COMMIT may be sent later, or never.
         if (effect.record.kind === "sent" && effect.record.message.kind === "commit")
           this.reportSignature(effect.record.message);
@@ -417,6 +418,13 @@ export class Host implements Endpoint {
       default:
         assertNever(effect);
     }
+  }
+
+  private persist(record: WalRecord): void {
+    const { events } = this.world;
+    this.disk.append(record);
+    if (events.wants("persisted"))
+      events.emit({ at: events.at, host: this.number, kind: "persisted", record });
   }
 
   private checkpoint(checkpoint: Checkpoint): void {
