@@ -85,7 +85,6 @@ export class IdleWork implements Property {
 
     const violations: string[] = [];
     const check = (subject: string, amount: number, limit: number): void => {
-      (globalThis as any).note?.(subject, amount, limit, this.log.setup); // CALIBRATE
       if (amount <= limit) return;
       violations.push(
         `${subject} in ${length / MILLISECOND} ms without load or faults: ${amount}, more than ${limit}`,

@@ -14,44 +14,45 @@ export interface Occurrence {
   readonly at: SimTime;
 }
 
-export interface TimedStatement {
+interface TimedStatement {
   readonly text: string;
   readonly startedAt: SimTime;
   readonly endedAt: SimTime;
 }
 
-/** Repeats a run up to the event. Returns undefined if the event came after the last statement. */
-function pointAt(
-  settings: readonly string[],
-  statements: readonly TimedStatement[],
-  { host, at }: Occurrence,
-): RestartPoint | undefined {
-  const index = statements.findIndex((it) => it.endedAt >= at);
-  const interrupted = statements[index];
-  if (interrupted === undefined) return undefined;
+/** Without this limit, restarts that follow each other would make ever longer scenarios. */
+const STATEMENTS_MAX = 100;
 
-  const earlier = statements.slice(0, index).map((it) => it.text);
-  // A statement that ends with the event is more likely than a fixed time to survive shrinking.
-  if (interrupted.endedAt === at) return { beginning: [...settings, ...earlier, interrupted.text], host };
+/** Repeats a run up to each of its events, as far as the run is cheap to repeat. */
+export class RunPrefixes {
+  /** By the name of the event. */
+  readonly points = new Map<string, RestartPoint>();
+  private readonly statements: string[];
 
-  // One number cannot hold the nanoseconds of a long statement.
-  const length = at - interrupted.startedAt;
-  const rest = [`run ${Math.floor(length / MILLIS)} ms`, `run ${length % MILLIS} ns`];
-  return { beginning: [...settings, ...earlier, ...rest], host };
+  constructor(settings: readonly string[]) {
+    this.statements = [...settings];
+  }
+
+  /** Adds a statement that has just been executed. `events` are those of the whole run so far. */
+  add(statement: TimedStatement, events: ReadonlyMap<string, Occurrence>): void {
+    if (this.statements.length >= STATEMENTS_MAX) return;
+
+    for (const [name, { host, at }] of events) {
+      if (this.points.has(name)) continue;
+      this.points.set(name, { beginning: [...this.statements, ...shortened(statement, at)], host });
+    }
+    this.statements.push(statement.text);
+  }
 }
 
-/** `statements` are the first steps of a run, and `events` its events by name. */
-export function pointsOf(
-  settings: readonly string[],
-  statements: readonly TimedStatement[],
-  events: ReadonlyMap<string, Occurrence>,
-): ReadonlyMap<string, RestartPoint> {
-  const points = new Map<string, RestartPoint>();
-  for (const [name, occurrence] of events) {
-    const point = pointAt(settings, statements, occurrence);
-    if (point !== undefined) points.set(name, point);
-  }
-  return points;
+/** Returns statements that do the same up to `until`. */
+function shortened({ text, startedAt, endedAt }: TimedStatement, until: SimTime): readonly string[] {
+  // A wait that ends with the event survives shrinking better than a fixed time does.
+  if (until === endedAt) return [text];
+
+  // One number cannot hold the nanoseconds of a long statement.
+  const length = until - startedAt;
+  return [`run ${Math.floor(length / MILLIS)} ms`, `run ${length % MILLIS} ns`];
 }
 
 interface KnownEvent {

@@ -9,7 +9,7 @@ import { drawFocus } from "./focus.ts";
 import { HostEvents } from "./host-events.ts";
 import { Moves } from "./moves.ts";
 import { ProtocolStates } from "./protocol-states.ts";
-import { pointsOf, type RestartPoint, RestartPoints, type TimedStatement } from "./restart-points.ts";
+import { type RestartPoint, RestartPoints, RunPrefixes } from "./restart-points.ts";
 import { drawSettings, type Restrictions } from "./settings.ts";
 
 export type SearchOptions = RunOptions & Restrictions;
@@ -39,8 +39,6 @@ const RESTART_SHARE = 0.3;
 /** The share of a search's runs that end with an idle period, and its length. */
 const IDLE_SHARE = 0.15;
 const IDLE_SECONDS = 12;
-/** Longer runs are too expensive to repeat for a restart. */
-const RESTART_STATEMENTS_MAX = 80;
 
 interface RunStart {
   /** The settings, and any steps that repeat an earlier run. */
@@ -66,12 +64,13 @@ function continueRun(prng: Prng, start: RunStart, options: SearchOptions, endsId
   const run = new ScenarioRun(scenario, { ...options, listeners });
 
   const isCheap = () => !isLong && run.cluster.world.scheduler.count < BEGINNING_ENTRIES_MAX;
-  const repeatable: TimedStatement[] = [];
+  const firstStepLine = scenario.steps[0]?.line ?? Number.POSITIVE_INFINITY;
+  const prefixes = new RunPrefixes(text.split("\n").slice(0, firstStepLine - 1));
   const execute = (step: Step): void => {
     const startedAt = run.cluster.now;
     run.execute(step);
-    const isRepeatable = step.kind !== "recovery" && isCheap() && repeatable.length < RESTART_STATEMENTS_MAX;
-    if (isRepeatable) repeatable.push({ text: step.text, startedAt, endedAt: run.cluster.now });
+    if (step.kind === "recovery" || !isCheap()) return;
+    prefixes.add({ text: step.text, startedAt, endedAt: run.cluster.now }, events.first);
   };
   for (const step of scenario.steps) execute(step);
 
@@ -106,10 +105,7 @@ function continueRun(prng: Prng, start: RunStart, options: SearchOptions, endsId
   const idle = endsIdle ? ` then idle for ${IDLE_SECONDS} s` : "";
   play([`expect recovery with ${isLong ? LONG_RUN_HEIGHTS : SHORT_RUN_HEIGHTS} more heights${idle}`]);
 
-  const firstStepLine = scenario.steps[0]?.line ?? Number.POSITIVE_INFINITY;
-  const settings = text.split("\n").slice(0, firstStepLine - 1);
-  const restartPoints = pointsOf(settings, repeatable, events.first);
-  return { ...run.finish(), lines, states, restartPoints };
+  return { ...run.finish(), lines, states, restartPoints: prefixes.points };
 }
 
 function runFromSeed(seed: number, options: SearchOptions, endsIdle: boolean): ObservedRun {
