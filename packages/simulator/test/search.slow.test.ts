@@ -1,5 +1,6 @@
+import { ReplicaState } from "@touchmark/consensus/internal";
 import { must, Prng } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { ADVERSARIES, TWINS } from "../src/adversaries/registry.ts";
 import { PLANTED_FAULTS } from "../src/planted-faults/planted-faults.ts";
@@ -8,10 +9,10 @@ import { parseScenario } from "../src/scenario/parse.ts";
 import { runScenario } from "../src/scenario/run.ts";
 import type { Scenario } from "../src/scenario/scenario.ts";
 import { ScenarioError } from "../src/scenario/tokens.ts";
-import { runSeed, Search } from "../src/search/search.ts";
+import { type RandomRun, runSeed, Search, type SearchOptions } from "../src/search/search.ts";
 import { drawSettings, type Restrictions } from "../src/search/settings.ts";
 import { shrink } from "../src/search/shrink.ts";
-import { firstFailure } from "./guarantees/plans.ts";
+import { firstFailure, range } from "./guarantees/plans.ts";
 
 function parse(lines: Iterable<string>): Scenario {
   const scenario = parseScenario([...lines].join("\n"));
@@ -105,4 +106,47 @@ test("a failing run shrinks to a short scenario that fails only with the bug", (
     violation.property,
   );
   expect(runScenario(parse(statements))).toEqual([]);
+});
+
+/** The given seeds fail at once. If a change to the protocol alters their runs, the search takes this many more. */
+const FURTHER_RUNS_MAX = 1_000;
+
+function searchFrom(seeds: readonly number[], options: SearchOptions): RandomRun {
+  const search = new Search(options);
+  for (const seed of [...seeds, ...range(FURTHER_RUNS_MAX)]) {
+    const run = search.next(seed);
+    if (run.violations.length > 0) return run;
+  }
+  throw new Error("The search found no violation.");
+}
+
+test("V-3 a search finds a chain that creates empty blocks for ever after a change of validators", () => {
+  const { isNeededForEpochChange } = ReplicaState.prototype;
+  const spy = vi.spyOn(ReplicaState.prototype, "isNeededForEpochChange");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(function (this: ReplicaState, height) {
+    const hasNewSet = this.committee.epoch > 0 && this.validatorsSince === this.committee.epoch;
+    return isNeededForEpochChange.call(this, height) || (hasNewSet && height === this.finalHeight + 1);
+  });
+
+  const { violations, lines } = searchFrom([44], { protocol: TOUCHMARK });
+  expect(violations).toContainEqual({
+    property: "idle-work",
+    detail: expect.stringContaining("empty blocks"),
+  });
+
+  spy.mockRestore();
+  expect(runScenario(parse(lines))).toEqual([]);
+});
+
+test("P-7 a search restarts a host that has just certified a cut in a second view, and finds the lost certificate", () => {
+  const plantedFault = must(PLANTED_FAULTS.get("first-certificate-only"), "a planted fault");
+
+  // The first run has the rare event, and the second restarts the host after it.
+  const { violations, lines } = searchFrom([51, 613], { protocol: TOUCHMARK, plantedFault });
+  expect(violations).toContainEqual({
+    property: "voting",
+    detail: expect.stringContaining("without the certificate"),
+  });
+  expect(runScenario(parse(lines))).toEqual([]);
 });

@@ -17,7 +17,8 @@ interface Cost {
 
 const BLOCK_COST: Cost = { messagesPerPeer: 20, bytesPerValidator: 4_000 };
 const SECOND_COST: Cost = { messagesPerPeer: 4, bytesPerValidator: 500 };
-const RESEND_COST: Cost = { messagesPerPeer: 4, bytesPerValidator: 0 };
+/** A host without a quorum may repeat its votes for a whole window of heights. */
+const RESEND_COST: Cost = { messagesPerPeer: 24, bytesPerValidator: 0 };
 
 type Work = RunEventOf<"sent" | "persisted">;
 

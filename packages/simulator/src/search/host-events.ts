@@ -1,8 +1,8 @@
 import type { WalRecord } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { RunEvent, RunEventKind, RunListener } from "../world/events.ts";
-import type { Occurrence } from "./restart-points.ts";
 import { RUN_EPOCH } from "../world/time.ts";
+import type { Occurrence } from "./restart-points.ts";
 
 /** Counts above this are not distinguished. */
 const COUNT_MAX = 2;
