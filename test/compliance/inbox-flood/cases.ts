@@ -5,7 +5,7 @@ import type { Keyspace } from "@touchmark/state";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { Scene } from "../inbox-scene.ts";
 
-interface DeadlineCase {
+type DeadlineCase = {
   readonly story: string;
   /** The text of the row before which the story stops. */
   readonly stopAt: string | undefined;
@@ -15,7 +15,7 @@ interface DeadlineCase {
   readonly group: InboxGroup;
   /** Other members cannot file a record like this one, so it must be in the first response. */
   readonly isOnFirstPage: boolean;
-}
+};
 
 function caseIn(group: InboxGroup, isOnFirstPage: boolean) {
   return (who: string, story: string, stopAt?: string): DeadlineCase => ({
