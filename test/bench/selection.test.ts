@@ -23,9 +23,9 @@ async function stepsFor(only: string): Promise<readonly string[]> {
     kinds: [...KINDS, viewChangesKind("a")],
     async run(context) {
       const measure = (name: string) =>
-        measureIfWanted(context, [name], async () => {
+        measureIfWanted(context, [name], () => {
           steps.push(name);
-          return [MEASURED];
+          return Promise.resolve([MEASURED]);
         });
       return [...(await Promise.all(STEPS.map(measure))).flat(), MEASURED];
     },

@@ -120,8 +120,8 @@ function metricNamed(name: string): Metric {
 function costAndGainChart(points: readonly Point[], experiment: Experiment): string {
   const x = validatorsAxis(points);
   const honest = points.filter((it) => it.leader === "honest");
-  const costs = COSTS.map(({ name, title }) => {
-    const metric = metricNamed(name);
+  const costs = COSTS.map(({ name: metricName, title }) => {
+    const metric = metricNamed(metricName);
     return { title, x, y: { label: metric.label }, series: seriesOf(metric, honest) };
   });
 

@@ -1,7 +1,7 @@
 /** Statistics, plots and CSV files, for the simulator, the load generator and the benchmarks. */
 export { csvLines } from "./csv.ts";
 export { escapeHtml, formatNumber, htmlPage, htmlTable } from "./html.ts";
-export { linePlot, plotGrid, type Plot, type Series } from "./plot.ts";
+export { linePlot, type Plot, plotGrid, type Series } from "./plot.ts";
 export {
   type Estimate,
   estimateMean,
