@@ -2,9 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { basename, isAbsolute, join } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
+import { fileURLToPath } from "node:url";
 
-const PACKAGE_DIRECTORY = join(import.meta.dirname, "..");
+const PACKAGE_DIRECTORY = dirname(fileURLToPath(new URL("../package.json", import.meta.url)));
 const DIGEST_CHARS = 16;
 
 /** Undefined if Git is missing or fails. */

@@ -1,6 +1,7 @@
 /** The experiment file of `sim compare`. docs/start/researcher.md describes its fields. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join, parse, relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { defaultParams } from "@touchmark/consensus";
 import {
   absentValidators,
@@ -44,7 +45,7 @@ const HEALTHY_MIN = 2;
 const PERCENT = 100;
 const BITS_PER_MEGABIT = 1e6;
 const LEADERS: readonly Leader[] = ["honest", "Byzantine"];
-const EXAMPLES_DIRECTORY = join(import.meta.dirname, "../experiments");
+const EXAMPLES_DIRECTORY = fileURLToPath(new URL("../experiments", import.meta.url));
 
 interface Region {
   readonly name: string;
