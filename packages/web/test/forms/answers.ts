@@ -35,6 +35,7 @@ const BY_ARGUMENT: Samples = {
 const BY_LABEL: Samples = {
   "Design file": MODEL,
   Module: `notes@1.0.0:${"0".repeat(64)}`,
+  "governance.proposal.create.activate-version: Digest": "5e".repeat(32),
   "Device key": bytesToHex(signerOf(newKey()).publicKey),
   "Key request": new File(
     [
