@@ -4,7 +4,7 @@ packages:
   - bench
   - test
 # Scripts run on the `node` package of package.json, so engines are checked against it instead of the system's Node.
-nodeVersion: 24.21.0
+nodeVersion: 26.15.1
 verifyDepsBeforeRun: install
 # .npmrc selects the version of pnpm. Its own switch fails on a registry mirror without signatures.
 pmOnFail: ignore

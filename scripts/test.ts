@@ -21,12 +21,9 @@ const MEMORY_DIRECTORY = "/dev/shm";
 const MEMORY_FREE_BYTES_MIN = 12 * 2 ** 30;
 /**
  * Tests create many large buffers. By default, every 64 MiB of them starts a full garbage collection, which can take
- * half of a long run's CPU time. The second flag prevents that, but other versions of Node may not have it.
+ * half of a long run's CPU time. The second flag prevents that.
  */
-const HEAP_FLAGS = [
-  "--initial-old-space-size=512",
-  ...(process.versions.node.startsWith("24.") ? ["--external-memory-accounted-in-global-limit"] : []),
-];
+const HEAP_FLAGS = ["--initial-old-space-size=512", "--external-memory-accounted-in-global-limit"];
 
 /** Tests flush many small files, which takes a fifth of their time on a disk. Some tests also execute their files. */
 function canUseMemoryDirectory(): boolean {

@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 45
     # .ci/run installs Debian packages as root. Its tests create network namespaces and mounts.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
@@ -65,7 +65,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           # Otherwise the action looks for a global pnpm.
           package-manager-cache: false
       - run: npx -y pnpm install --frozen-lockfile
@@ -89,7 +89,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npx -y pnpm install --frozen-lockfile
       - name: Test the SDK

@@ -56,7 +56,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: Check that npx runs the pinned pnpm
         run: test "pnpm@$(npx -y pnpm --version)" = "$(jq --raw-output .packageManager package.json)"

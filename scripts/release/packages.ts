@@ -104,7 +104,7 @@ function publishedManifest(name: Package, manifest: Manifest): Readonly<Record<s
   return {
     ...rest,
     version,
-    engines: { node: ">=22.18" },
+    engines: { node: ">=26" },
     exports: Object.fromEntries(
       Object.entries(exports).map(([entry, file]) => {
         const emitted = file.replace(/\.ts$/, "");

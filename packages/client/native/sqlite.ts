@@ -1,5 +1,5 @@
 /** The SQLite connection that the gateway, the integration server and the node's services use. */
-import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from "node:sqlite";
+import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from "node:sqlite";
 import { assert } from "@touchmark/core";
 
 export type SqliteRow = Readonly<Record<string, SQLOutputValue>>;
@@ -17,17 +17,6 @@ const PREPARED_MAX = 256;
 /** Longer statements have long lists of parameters. They take much memory and rarely repeat. */
 const PREPARED_LENGTH_MAX = 1_024;
 
-/** Node 22 warns that the module is experimental, which would corrupt the JSON on standard error. */
-function loadSqlite() {
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
-  try {
-    return process.getBuiltinModule("node:sqlite");
-  } finally {
-    process.emitWarning = emitWarning;
-  }
-}
-
 export function bytesOf(column: unknown): Uint8Array {
   assert(column instanceof Uint8Array, "the database is damaged: a column does not hold a BLOB");
   return column;
@@ -39,7 +28,7 @@ export class Sqlite {
   private readonly prepared = new Map<string, StatementSync>();
 
   constructor(path: string, { setup = "", readOnly = false, readBigInts = false }: SqliteOptions) {
-    this.connection = new (loadSqlite().DatabaseSync)(path, { readOnly });
+    this.connection = new DatabaseSync(path, { readOnly });
     this.readBigInts = readBigInts;
     try {
       // Without this, a commit on macOS can stay in the drive's cache. Other systems ignore it.

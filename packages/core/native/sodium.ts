@@ -26,8 +26,8 @@ declare module "sodium-native" {
 
 /**
  * The subset of libsodium that we use. It accepts any Uint8Array, although the published types require
- * Buffer. Boolean results are typed `unknown`, so callers must compare them with `true`. On Node 20, these
- * functions return `undefined` if an input is in shared memory.
+ * Buffer. Boolean results are typed `unknown`, so callers must compare them with `true`. These functions may
+ * return `undefined` if an input is in shared memory.
  */
 export interface Sodium {
   crypto_aead_chacha20poly1305_ietf_encrypt: typeof native.crypto_aead_chacha20poly1305_ietf_encrypt;

@@ -20,9 +20,7 @@ export interface Elapsed {
 }
 
 function threadCpuMs(): number {
-  // Node 22.18 reports only the time of the whole process.
-  const { threadCpuUsage = process.cpuUsage } = process;
-  const { user, system } = threadCpuUsage();
+  const { user, system } = process.threadCpuUsage();
   return (user + system) / MICROSECONDS_PER_MS;
 }
 
