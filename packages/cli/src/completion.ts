@@ -21,9 +21,11 @@ function buildTable(command: Command, path = ""): ReadonlyMap<string, Candidates
   );
   const choices = command.registeredArguments.flatMap((it) => it.argChoices ?? []);
   table.set(path, { words: [...subcommands.map((it) => it.name()), ...choices, ...flags], values });
-  for (const it of subcommands)
-    for (const [subpath, candidates] of buildTable(it, `${path} ${it.name()}`))
+  for (const it of subcommands) {
+    for (const [subpath, candidates] of buildTable(it, `${path} ${it.name()}`)) {
       table.set(subpath, candidates);
+    }
+  }
   return table;
 }
 

@@ -45,7 +45,8 @@ export function checkDomains(
   program.hook("postAction", async (_, command) => {
     const session = lastSession();
     // The command has succeeded, so a failure here must not change its exit code.
-    if (session !== undefined && UPDATING_COMMANDS.test(commandPath(command)))
+    if (session !== undefined && UPDATING_COMMANDS.test(commandPath(command))) {
       await update(session, known).catch(() => undefined);
+    }
   });
 }

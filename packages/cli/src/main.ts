@@ -5,8 +5,9 @@ import { dirname, extname, join } from "node:path";
 import { defaultCompileCache } from "@touchmark/core/internal/compile-cache";
 
 // N-1005: a request to reload must not end a server that is still loading.
-if (process.argv.some((it) => ["start", "signer", "serve"].includes(it)))
+if (process.argv.some((it) => ["start", "signer", "serve"].includes(it))) {
   process.on("SIGHUP", () => undefined);
+}
 // The compile cache halves startup time.
 const cache = defaultCompileCache(process);
 if (cache !== undefined) enableCompileCache(cache);

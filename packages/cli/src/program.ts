@@ -193,8 +193,9 @@ async function misplacedCommand(
   io: Io,
 ): Promise<CliError | undefined> {
   const [name] = parseGlobalFlags(argv)?.words ?? [];
-  if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_NAMES.includes(name))
+  if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_NAMES.includes(name)) {
     return undefined;
+  }
   const ignore = () => undefined;
   const paths = pathsUnder(
     await createProgram(["config", "completion", ...argv], io, { err: ignore, setExit: ignore }),

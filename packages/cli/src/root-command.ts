@@ -69,7 +69,8 @@ export function withOverview(program: Command, disabled: readonly string[]): Com
   // The overview must fit on one screen, and its reader has already found this flag.
   program.addHelpOption(new Option("-h, --help").hideHelp());
   program.addOption(new Option("--all").hideHelp()).configureHelp({ formatHelp: formatOverview });
-  for (const { name, heading, summary, domain } of topLevelCommands(disabled))
+  for (const { name, heading, summary, domain } of topLevelCommands(disabled)) {
     inDomain(domain, program.command(name)).description(summary).helpGroup(`${heading}:`);
+  }
   return program;
 }

@@ -15,8 +15,9 @@ function ignoreMissing(error: unknown): undefined {
 async function removeAbandoned(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     const found = await stat(join(directory, name)).catch(ignoreMissing);
-    if (found !== undefined && found.mtimeMs < Date.now() - ABANDONED_AFTER_MS)
+    if (found !== undefined && found.mtimeMs < Date.now() - ABANDONED_AFTER_MS) {
       await rm(join(directory, name), { force: true });
+    }
   }
 }
 

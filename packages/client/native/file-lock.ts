@@ -26,12 +26,13 @@ export function tryLock(path: string): { close(): void } | undefined {
 export async function withFileLock<T>(path: string, action: () => T): Promise<T> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
     const lock = tryLock(path);
-    if (lock !== undefined)
+    if (lock !== undefined) {
       try {
         return action();
       } finally {
         lock.close();
       }
+    }
     await setTimeout(LOCK_RETRY_MS);
   }
   throw new InputError(

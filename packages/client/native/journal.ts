@@ -96,12 +96,14 @@ export class Journal implements RunOutbox {
     return withFileLock(this.lock, () => {
       if (!hasEntries((it) => this.read(it), [[key, previous], ...required])) return false;
       try {
-        if (entry === undefined) rmSync(path, { force: true });
-        else
+        if (entry === undefined) {
+          rmSync(path, { force: true });
+        } else {
           writeDurably(
             path,
             `${JSON.stringify({ fingerprint: entry.fingerprint, transaction: bytesToHex(entry.bytes) })}\n`,
           );
+        }
       } catch (cause) {
         throw inputErrorFrom(
           cause,
@@ -135,8 +137,9 @@ export class Journal implements RunOutbox {
     }
     const { fingerprint, transaction }: Readonly<Record<string, unknown>> = Object(json);
     const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
-    if (bytes === undefined || typeof fingerprint !== "string")
+    if (bytes === undefined || typeof fingerprint !== "string") {
       throw new InputError(`${path} is corrupt`, advice);
+    }
     return { fingerprint, bytes };
   }
 

@@ -29,8 +29,9 @@ function requireDigest(expected: CustomModuleEntry, code: Uint8Array, source: st
 export function requireListed(listed: readonly CustomModuleEntry[], found: ModulePackage): void {
   const expected = listed.find((it) => it.name === found.name);
   const source = `the package ${moduleLabel(found)}`;
-  if (expected === undefined)
+  if (expected === undefined) {
     throw new ModuleError("MODULE_MISMATCH", { message: `the genesis does not list ${source}` });
+  }
   requireDigest(expected, found.code, source);
 }
 
@@ -60,8 +61,9 @@ function openCode(path: string, entry: CustomModuleEntry): number {
 function readCode(path: string, entry: CustomModuleEntry): Uint8Array {
   const file = openCode(path, entry);
   try {
-    if (process.geteuid?.() === 0 && fstatSync(file).uid !== 0)
+    if (process.geteuid?.() === 0 && fstatSync(file).uid !== 0) {
       throw new ModuleError("MODULE_NOT_OWNED", { message: `${path} is code that belongs to another user` });
+    }
     return Uint8Array.from(readFileSync(file));
   } finally {
     closeSync(file);

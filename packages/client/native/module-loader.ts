@@ -30,8 +30,9 @@ const sources = new Map<string, string>();
 function addHooks(): void {
   registerHooks({
     resolve(specifier, context, next) {
-      if (context.parentURL?.startsWith(BASE_URL) !== true)
+      if (context.parentURL?.startsWith(BASE_URL) !== true) {
         return sources.has(specifier) ? { url: specifier, shortCircuit: true } : next(specifier, context);
+      }
       if (specifier === API_NAME) return { url: API_URL, shortCircuit: true };
       throw new Error(`it imports ${specifier}, but may import only ${API_NAME}. Bundle it into one file`);
     },
@@ -96,10 +97,11 @@ export function loadModules(packages: readonly ModulePackage[]): void {
 export function checkModuleChange(current: readonly ModulePackage[], next: ModulePackage): void {
   const replaced = current.find((it) => it.name === next.name);
   const change = replaced && findIncompatibility(evaluate(replaced), evaluate(next));
-  if (replaced !== undefined && change !== undefined)
+  if (replaced !== undefined && change !== undefined) {
     throw new ModuleError("MODULE_INVALID", {
       message: `${moduleLabel(next)} cannot replace ${moduleLabel(replaced)}, because it removes or changes the ${change}`,
     });
+  }
   const before = loaded;
   loadModules(withModule(current, next));
   loadModules(before);

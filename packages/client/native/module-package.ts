@@ -25,7 +25,7 @@ const VERSION = /^[\w.+-]+$/;
 function tarballReader(file: string): ReadFile {
   const tar = gunzipSync(readFileSync(file), { maxOutputLength: UNPACKED_BYTES_MAX });
   const files = new Map<string, Buffer>();
-  for (let at = 0; at + TAR_BLOCK_BYTES <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + TAR_BLOCK_BYTES <= tar.length && tar[at] !== 0;) {
     const field = ([offset, length]: readonly [number, number]) =>
       tar.toString("utf8", at + offset, at + offset + length).split("\0")[0] ?? "";
     const size = Number.parseInt(field(TAR_FIELDS.size), 8);
@@ -65,8 +65,9 @@ export function readModulePackage(source: string): ModulePackage {
     if (typeof main !== "string") throw new Error("its package.json has no main field");
     const code = Uint8Array.from(read(main));
     const entry = validate(customModuleEntry, { name, version, digest: nativeHasher.sha256(code) });
-    if (isRejection(entry) || !PACKAGE_NAME.test(entry.name) || !VERSION.test(entry.version))
+    if (isRejection(entry) || !PACKAGE_NAME.test(entry.name) || !VERSION.test(entry.version)) {
       throw new Error("its package.json needs a valid name and version");
+    }
     return { ...entry, code };
   } catch (cause) {
     throw new ModuleError("MODULE_PACKAGE_INVALID", {

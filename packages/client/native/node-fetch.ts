@@ -46,9 +46,11 @@ export const nodeFetch: Fetch = (url, options) =>
     const abort = () => fail(new Error("aborted", { cause: signal.reason }));
     const outgoing = request(url, { method, headers }, (message) => {
       incoming = message;
-      if (message.headers.location === undefined || (message.statusCode ?? 0) < 300)
+      if (message.headers.location === undefined || (message.statusCode ?? 0) < 300) {
         resolve(new NodeResponse(message));
-      else fail(new Error("unexpected redirect"));
+      } else {
+        fail(new Error("unexpected redirect"));
+      }
     });
     signal.addEventListener("abort", abort);
     outgoing.on("error", (cause) => {

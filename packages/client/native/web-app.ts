@@ -123,8 +123,9 @@ export class WebApp {
       "cache-control": path.startsWith(ASSETS) ? ASSET_CACHING : "no-cache",
       "content-type": MEDIA_TYPES[extname(path)] ?? "application/octet-stream",
     };
-    if (path === WEB_CONFIG_PATH)
+    if (path === WEB_CONFIG_PATH) {
       return { headers, body: Buffer.from(JSON.stringify(toJson(webConfig, config))) };
+    }
     const file = (await this.load())?.get(path);
     if (file === undefined) return undefined;
     if (!/\bgzip\b/.test(request.headers["accept-encoding"] ?? "")) return { headers, body: file.bytes };
@@ -145,8 +146,9 @@ export class WebApp {
   private async readFiles(): Promise<ReadonlyMap<string, WebFile>> {
     const assets = (await readdir(join(this.directory, ASSETS))).map((name) => ASSETS + name);
     const files = new Map<string, WebFile>();
-    for (const path of [APP_PAGE, PASSPORT_PAGE, ...assets])
+    for (const path of [APP_PAGE, PASSPORT_PAGE, ...assets]) {
       files.set(path, { bytes: await readFile(join(this.directory, path)) });
+    }
     return files;
   }
 }

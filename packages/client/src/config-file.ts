@@ -54,8 +54,9 @@ export class ConfigSection {
     this.node = node;
     for (const { key, value } of isMap(node) ? node.items : []) {
       const text = textOf(key) ?? "";
-      if (this.entries.has(text))
+      if (this.entries.has(text)) {
         throw new InputError(`${placeOf(file, key)}: Map keys must be unique`, file.advice);
+      }
       this.entries.set(text, { name: key, value });
     }
   }
@@ -72,10 +73,12 @@ export class ConfigSection {
       uniqueKeys: false,
     });
     const [error] = errors;
-    if (error !== undefined)
+    if (error !== undefined) {
       throw new InputError(`${fileName}:${lines.linePos(error.pos[0]).line}: ${error.message}`, advice);
-    if (!isEmpty(contents) && !isMap(contents))
+    }
+    if (!isEmpty(contents) && !isMap(contents)) {
       throw new InputError(`${fileName}: expected lines such as "key: value"`, advice);
+    }
     return new ConfigSection({ name: fileName, lines, advice }, "", contents);
   }
 

@@ -45,8 +45,9 @@ function isText(value: unknown): value is string {
 
 /** Parses an RFC 9457 error body, ignoring unknown fields. Returns undefined if it is invalid. */
 export function parseProblemDetails(json: unknown, status: number): ProblemDetails | undefined {
-  if (typeof json !== "object" || json === null || status < STATUS_MIN || status > STATUS_MAX)
+  if (typeof json !== "object" || json === null || status < STATUS_MIN || status > STATUS_MAX) {
     return undefined;
+  }
   const code = "code" in json ? json.code : undefined;
   const title = "title" in json ? json.title : code;
   const detail = "detail" in json ? json.detail : undefined;

@@ -3,7 +3,9 @@ import { offHeapCopier } from "@touchmark/core";
 import { sodium } from "./sodium.ts";
 
 const TAG_BYTES = 16;
-const [offHeapNonce, offHeapData, offHeapKey] = [offHeapCopier(), offHeapCopier(), offHeapCopier()];
+const offHeapNonce = offHeapCopier();
+const offHeapData = offHeapCopier();
+const offHeapKey = offHeapCopier();
 
 export interface AeadInput {
   readonly key: Uint8Array;

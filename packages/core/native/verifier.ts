@@ -57,7 +57,9 @@ export class ParsedKeys {
   }
 }
 
-const [offHeapKey, offHeapMessage, offHeapSignature] = [offHeapCopier(), offHeapCopier(), offHeapCopier()];
+const offHeapKey = offHeapCopier();
+const offHeapMessage = offHeapCopier();
+const offHeapSignature = offHeapCopier();
 
 /**
  * libsodium implements exactly the equation in W-22. W-29: the signature is accepted only if the library
@@ -77,8 +79,9 @@ function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
       return verify(digest, Buffer.from(message), keys.get(publicKey), Buffer.from(signature));
     } catch (error) {
       // OpenSSL throws if the key is not on the curve. Other errors say nothing about the signature.
-      if (error instanceof Error && "code" in error && String(error.code).startsWith("ERR_OSSL_"))
+      if (error instanceof Error && "code" in error && String(error.code).startsWith("ERR_OSSL_")) {
         return false;
+      }
       throw error;
     }
   };
@@ -104,8 +107,9 @@ function isOnP256Curve(publicKey: Uint8Array): boolean {
     return true;
   } catch (error) {
     // Other errors say nothing about the key.
-    if (error instanceof Error && "code" in error && error.code === "ERR_CRYPTO_OPERATION_FAILED")
+    if (error instanceof Error && "code" in error && error.code === "ERR_CRYPTO_OPERATION_FAILED") {
       return false;
+    }
     throw error;
   }
 }

@@ -13,12 +13,7 @@ const VALID_PREFIX = /^[!-@[-~]+$/;
 const OUTSIDE_ALPHABET = /[^02-9ac-hj-np-z]/;
 
 export type Bech32mCode =
-  | "TEXT_LENGTH"
-  | "TEXT_CHARACTER"
-  | "TEXT_CASE"
-  | "TEXT_PREFIX"
-  | "TEXT_CHECKSUM"
-  | "TEXT_PADDING";
+  "TEXT_LENGTH" | "TEXT_CHARACTER" | "TEXT_CASE" | "TEXT_PREFIX" | "TEXT_CHECKSUM" | "TEXT_PADDING";
 
 export interface PrefixedBytes {
   readonly prefix: string;

@@ -168,8 +168,9 @@ function parseFields(
   path: string,
 ): Readonly<Record<string, unknown>> | Rejection<JsonCode> {
   const unknown = Object.keys(json).find((name) => !Object.hasOwn(fields, name));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     return invalid("JSON_UNKNOWN_FIELD", `${path}.${unknown}`, Object.keys(fields).join(", "));
+  }
   const value: Record<string, unknown> = {};
   for (const [name, shape] of Object.entries(fields)) {
     const field = parseValue(shape, Object.hasOwn(json, name) ? json[name] : undefined, `${path}.${name}`);

@@ -135,20 +135,22 @@ export class DevnetChannel {
     const urls = devnet.keys.map((_, index) => apiUrl(devnet, index));
     saveChannel(this.directory, urls, this.genesis().json);
     const actors = new Actors(devnet, signal);
-    if (this.relays)
+    if (this.relays) {
       this.relaying = relay(new Actors(main.devnet, signal), actors, this.id).catch((error: unknown) => {
         if (!signal.aborted) this.failure.abort(error);
       });
+    }
     return actors;
   }
 
   private async create(): Promise<Devnet> {
     const { main, members, directory } = this;
-    if (existsSync(join(this.directory, CHANNEL_FILE)))
+    if (existsSync(join(this.directory, CHANNEL_FILE))) {
       throw new InputError(
         `the devnet already has another channel named ${CHANNEL_NAME}`,
         "Use a new --home.",
       );
+    }
     const client = await main.as("mia");
     const chain = await client.get(chainSpace, SINGLETON_KEY);
     if (chain === undefined) throw client.light.unproven("the state has no chain record");

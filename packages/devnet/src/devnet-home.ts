@@ -165,11 +165,12 @@ export function foundingDomains(directory: string): readonly string[] {
 
 function requireFormat(directory: string): void {
   const mismatch = genesisFormatMismatch(readGenesis(directory));
-  if (mismatch !== undefined)
+  if (mismatch !== undefined) {
     throw new InputError(
       `cannot use the devnet in ${directory}: ${mismatch}`,
       "To create a new devnet, move or delete the directory, or choose another with --home.",
     );
+  }
 }
 
 /** The devnet in the plan's directory, if there is one. Throws if it differs from the plan. */
@@ -179,11 +180,12 @@ export function findDevnet(plan: DevnetPlan): Devnet | undefined {
 
 function loadDevnet({ directory, validators, portBase, access, domains }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
-  if (!isDevnet(found))
+  if (!isDevnet(found)) {
     throw new InputError(
       `${join(directory, DEVNET_FILE)} is corrupt`,
       "Delete the directory, or choose another with --home.",
     );
+  }
   requireFormat(directory);
   const conflicts = (requested: number | undefined, actual: number) =>
     requested !== undefined && requested !== actual;
@@ -194,16 +196,18 @@ function loadDevnet({ directory, validators, portBase, access, domains }: Devnet
       "Omit --validators and --port-base, or choose another directory with --home.",
     );
   }
-  if (access !== undefined && access !== found.access)
+  if (access !== undefined && access !== found.access) {
     throw new InputError(
       `the devnet in ${directory} already has ${found.access} access`,
       "Omit --access, or choose another directory with --home.",
     );
-  if (domains !== undefined && domains.join() !== foundingDomains(directory).join())
+  }
+  if (domains !== undefined && domains.join() !== foundingDomains(directory).join()) {
     throw new InputError(
       `the network in ${directory} was created with other optional domains: ${foundingDomains(directory).join(", ") || "none"}`,
       "Omit --domains to keep them, or use another directory for a new network.",
     );
+  }
   return { ...found, directory };
 }
 
@@ -237,13 +241,12 @@ async function requestOf(
   const currenciesAs = (role: Role) => (roles.includes(role) ? terms.currencies.map((it) => it.code) : []);
   const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
   const details = { network: terms.name, ...profile, legalId: `devnet ${name}`, roles, ...offices };
-  const [account, index] = [nativeSignerOf(secret), operators.indexOf(name)];
+  const account = nativeSignerOf(secret);
+  const index = operators.indexOf(name);
   if (index < 0) return signFounderRequest(details, { account });
-  const [path, validator, encryption] = [
-    join(directory, "validators", `${index}`),
-    newKey(),
-    newEncryptionKeyPair(),
-  ];
+  const path = join(directory, "validators", `${index}`);
+  const validator = newKey();
+  const encryption = newEncryptionKeyPair();
   await writePlain(path, validator);
   await addEncryptionKey(encryptionKeyPathOf(`${path}.json`), encryption);
   // A devnet's nodes register no recovery key, so this one is not saved.
@@ -304,18 +307,20 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
 
 /** The devnet in a directory, which must exist. */
 export function existingDevnet(directory: string): Devnet {
-  if (!existsSync(join(directory, DEVNET_FILE)))
+  if (!existsSync(join(directory, DEVNET_FILE))) {
     throw new InputError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
+  }
   return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
 }
 
 /** Returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
 export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | undefined): string {
   const home = nodeHome(devnet, FOLLOWER);
-  if (!existsSync(home))
+  if (!existsSync(home)) {
     initNode(host, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
-  else if (portBase !== undefined)
+  } else if (portBase !== undefined) {
     throw new InputError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+  }
   const protocol = protocolOf(devnet);
   if (protocol !== undefined) configureProtocol(host, devnet, FOLLOWER, protocol);
   return home;
@@ -338,12 +343,13 @@ export function setProtocol(host: NodeHost, devnet: Devnet, path: string): void 
 function configureProtocol(host: NodeHost, devnet: Devnet, index: NodeIndex, path: string): void {
   const args = ["config", "set", "consensus.protocol", path, "--home", nodeHome(devnet, index)];
   const reason = runNodeCommand(host, args, devnetEnv(host, devnet.directory));
-  if (reason !== undefined)
+  if (reason !== undefined) {
     throw new DevnetError(
       "DEVNET_INIT",
       `cannot configure node ${index}: ${reason}`,
       "Fix that error, and try again.",
     );
+  }
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys">;

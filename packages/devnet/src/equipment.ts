@@ -103,7 +103,8 @@ export async function supplyMaterial(
   maker: string,
   programme: Id<"prog">,
 ): Promise<Id<"lot">> {
-  const [sue, quantity] = [await actors.once("sue", maker), parseMeasurement("100kg")];
+  const sue = await actors.once("sue", maker);
+  const quantity = parseMeasurement("100kg");
   await setNamingConsent(sue, {});
   const { lot } = await createLot(sue, { material: MATERIAL, quantity, programme });
   return await handOverLot(sue, await actors.once(maker, maker), lot);

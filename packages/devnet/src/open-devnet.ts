@@ -78,8 +78,9 @@ export async function openDevnet(
   const genesis = ["genesis.json", "config/genesis.json"]
     .map((it) => join(plan.directory, it))
     .find(existsSync);
-  if (genesis !== undefined)
+  if (genesis !== undefined) {
     throw new InputError(`${genesis} belongs to another chain`, "Choose an empty directory for the devnet.");
+  }
   return await createDevnet(plan, initialise);
 }
 

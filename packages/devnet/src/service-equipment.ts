@@ -14,8 +14,9 @@ const CHIP_NAME = /^[a-z0-9-]{1,32}$/;
 
 function hexParameter(query: URLSearchParams, name: string): Uint8Array {
   const bytes = hexToBytes(query.get(name) ?? "");
-  if (bytes === undefined || bytes.length === 0)
+  if (bytes === undefined || bytes.length === 0) {
     throw new Error(`The parameter ${name} must be hexadecimal.`);
+  }
   return bytes;
 }
 
@@ -42,8 +43,9 @@ async function listChips(actors: Actors) {
 
 async function createChip(actors: Actors, query: URLSearchParams) {
   const name = query.get("name") ?? "";
-  if (!CHIP_NAME.test(name))
+  if (!CHIP_NAME.test(name)) {
     throw new Error("A chip's name has up to 32 lowercase letters, digits and hyphens.");
+  }
   return describeChip(await chipNamed(actors, name));
 }
 

@@ -92,8 +92,9 @@ export class DevnetService {
     };
     // Every website can send requests to a loopback port, directly or by DNS rebinding.
     const { origin = "", host } = headers;
-    if (host !== this.url.host || !LOOPBACK_ORIGIN.test(origin))
+    if (host !== this.url.host || !LOOPBACK_ORIGIN.test(origin)) {
       return send(403, { error: "Only pages on this computer may use the devnet service." });
+    }
     response.setHeader("access-control-allow-origin", origin);
     try {
       const { pathname, searchParams } = new URL(url, this.url);

@@ -26,14 +26,18 @@ async function readBody(request: IncomingMessage): Promise<string> {
 
 function transferOf(fields: URLSearchParams): Booking {
   const field = (key: string) => fields.get(key)?.trim() ?? "";
-  const [name, iban, text] = [parseHolderName(field("name")), parseIban(field("iban")), field("reference")];
+  const name = parseHolderName(field("name"));
+  const iban = parseIban(field("iban"));
+  const text = field("reference");
   const amount = parseMoney(field("amount"), EURO);
   if (name === undefined) throw new InputError("the payer's name is missing or too long", "Enter any name.");
   if (iban === undefined) throw new InputError("the payer's IBAN is invalid", "Check it for typing errors.");
-  if (amount === 0 || amount > TRANSFER_MAX)
+  if (amount === 0 || amount > TRANSFER_MAX) {
     throw new InputError("the amount is out of range", "Send from 0.01 to 1000000 EUR.");
-  if (text.length > REFERENCE_MAX)
+  }
+  if (text.length > REFERENCE_MAX) {
     throw new InputError("the reference is too long", `Write at most ${REFERENCE_MAX} characters.`);
+  }
   return { amount, name, iban, text };
 }
 
@@ -57,8 +61,9 @@ async function submitForm(bank: TestBank, fields: URLSearchParams, response: Ser
 async function route(bank: TestBank, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
   const { host = "", origin = `http://${host}` } = request.headers;
   // Every website can send requests to a loopback port, directly or by DNS rebinding.
-  if (!LOOPBACK_HOST.test(host) || origin !== `http://${host}`)
+  if (!LOOPBACK_HOST.test(host) || origin !== `http://${host}`) {
     return [403, { error: "Only the test bank's own page and local programs may use it." }];
+  }
   const { pathname, searchParams } = new URL(request.url ?? "", origin);
   switch (`${request.method} ${pathname}`) {
     case "GET /":

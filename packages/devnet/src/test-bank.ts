@@ -46,8 +46,9 @@ export class TestBank {
     this.actors = actors;
     for (const name of ["inbox", "outbox", "received"]) createDirectory(this.path(name));
     createDirectory(faucetDirectory(actors.devnet));
-    if (existsSync(this.path("state.json")))
+    if (existsSync(this.path("state.json"))) {
       this.state = JSON.parse(readFileSync(this.path("state.json"), "utf8"));
+    }
     // The bank may have stopped before it delivered them, and a second copy does no harm.
     this.undelivered = this.state.statements.toReversed();
     this.timer = setInterval(() => this.poll(), POLL_MS);

@@ -14,11 +14,13 @@ import { DevnetError } from "./errors.ts";
 /** Passes a proposal of the first operator, and waits until it has been executed. */
 export async function passProposal(actors: Actors, proposal: Id<"prop">): Promise<void> {
   const proposer = await actors.as("operator-0");
-  for (let voter = 1; (await proposer.require(proposals, proposal)).status === "OPEN"; voter++)
+  for (let voter = 1; (await proposer.require(proposals, proposal)).status === "OPEN"; voter++) {
     await voteOnProposal(await actors.as(`operator-${voter}`), { proposal, approves: true });
+  }
   const { status, action } = await waitForProposal(proposer, proposal);
-  if (status !== "EXECUTED")
+  if (status !== "EXECUTED") {
     throw new DevnetError("DEMO_FAILED", `the proposal ${action.kind} is ${status}`, "Repeat the command.");
+  }
 }
 
 /** G-8: admits the devnet's follower, unless an earlier run has. */

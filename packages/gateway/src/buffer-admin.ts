@@ -33,12 +33,13 @@ export interface BufferStatus {
 }
 
 function withBuffer<T>({ directory }: BufferConfig, use: (queue: Queue, database: Database) => T): T {
-  if (!existsSync(join(directory, DATABASE_FILE)))
+  if (!existsSync(join(directory, DATABASE_FILE))) {
     throw new InputError(
       `there is no buffer in ${directory}`,
       "The gateway creates it when it first runs.",
       "NOT_FOUND",
     );
+  }
   const database = Database.open(directory);
   try {
     return use(new Queue(database), database);

@@ -67,7 +67,8 @@ async function readInput(section: ConfigSection): Promise<InputConfig> {
   const input = await (await load())(section);
   const steps = readStepRule(section, input.steps);
   const meters = section.sections("meters").map(readMeterRule);
-  const [conditions, unitConditions] = [section.sections("conditions"), section.sections("unit-conditions")];
+  const conditions = section.sections("conditions");
+  const unitConditions = section.sections("unit-conditions");
   const batches = section.has("batches") ? [readBatchRule(section.section("batches"))] : [];
   const rules = [
     ...(steps === undefined ? [] : [steps]),
@@ -101,8 +102,9 @@ export async function readGatewayConfig(fileName: string, text: string): Promise
   const inputs: InputConfig[] = [];
   for (const section of sections) {
     const input = await readInput(section);
-    if (inputs.some((it) => it.name === input.name))
+    if (inputs.some((it) => it.name === input.name)) {
       section.fail("name", `another input is named ${input.name}`, "Give each input its own name.");
+    }
     inputs.push(input);
   }
   requireDistinct(

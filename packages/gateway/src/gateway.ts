@@ -116,8 +116,9 @@ class Gateway {
         if (this.signal.aborted) return;
         if (isFatal(error)) throw error;
         const text = errorText(error);
-        if (this.problems.report(source, text))
+        if (this.problems.report(source, text)) {
           this.options.logOf(source).warn(`${text} The gateway keeps trying.`);
+        }
         await systemTimer.sleep(backoffMs(failures, undefined, systemTimer), this.signal);
       }
     }

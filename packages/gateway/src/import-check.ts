@@ -20,9 +20,11 @@ export class ImportCheck {
     const malformed = items.filter((it) => it.kind === "malformed").length;
     this.malformed += malformed;
     this.usable += items.length - malformed;
-    for (const names of this.unseen())
-      if (items.some((it) => it.kind === "observation" && isOneOf(it.name, names)))
+    for (const names of this.unseen()) {
+      if (items.some((it) => it.kind === "observation" && isOneOf(it.name, names))) {
         this.database.setSetting(this.settingName(names), "true");
+      }
+    }
   }
 
   /** Undefined if the input was usable, or had nothing new. */

@@ -36,9 +36,10 @@ export class Intake {
   commit({ items, position }: Batch): void {
     this.withRules((runs, context) => {
       for (const run of runs) run.preview?.(items);
-      for (const item of items)
+      for (const item of items) {
         if (item.kind === "malformed") context.reject(item);
         else for (const run of runs) run.apply(item);
+      }
       if (this.config.input.isFinite) this.check.note(items);
       if (position !== undefined) this.database.setSetting(this.positionName, position);
     });
@@ -88,9 +89,10 @@ export class Intake {
     });
     this.malformed += malformed;
     for (const message of warnings.slice(0, WARNINGS_PER_BATCH_MAX)) this.log.warn(message);
-    if (warnings.length > WARNINGS_PER_BATCH_MAX)
+    if (warnings.length > WARNINGS_PER_BATCH_MAX) {
       this.log.warn(
         `${warnings.length - WARNINGS_PER_BATCH_MAX} more warnings. See \`touchmark production gateway status\``,
       );
+    }
   }
 }

@@ -53,8 +53,9 @@ export function passphraseIdentity(passphrase: () => Promise<string>): Identity 
       if (stanza === undefined || others.length > 0) return null;
       const { args, body } = stanza;
       const logCost = /^scrypt [A-Za-z0-9+/]{21}[AQgw] [1-9]\d?$/.test(args.join(" ")) && Number(args[2]);
-      if (logCost === false || logCost > LOG_COST_MAX || body.length !== FILE_KEY_BYTES + TAG_BYTES)
+      if (logCost === false || logCost > LOG_COST_MAX || body.length !== FILE_KEY_BYTES + TAG_BYTES) {
         return null;
+      }
       const key = await deriveKey(await passphrase(), base64nopad.decode(`${args[1]}`), logCost);
       const cipher = createDecipheriv(CIPHER, key, ZERO_NONCE, { authTagLength: TAG_BYTES });
       cipher.setAuthTag(body.subarray(FILE_KEY_BYTES));

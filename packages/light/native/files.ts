@@ -82,8 +82,9 @@ export function errnoOf(error: unknown): unknown {
 
 /** Windows protects files with access control lists, and reports every file's mode as readable by all. */
 export function requireOwnerOnlyKey(path: string, mode: number): void {
-  if (process.platform !== "win32" && (mode & GROUP_AND_OTHER_BITS) !== 0)
+  if (process.platform !== "win32" && (mode & GROUP_AND_OTHER_BITS) !== 0) {
     throw new KeyFileError("KEY_FILE_PERMISSIONS", { path });
+  }
 }
 
 /** Creates the file before computing its contents. Fails if it exists, so it also works as a lock. */

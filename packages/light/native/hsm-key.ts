@@ -165,8 +165,9 @@ export class HsmSigner implements Signer {
     this.handles = undefined;
     const signature = access.library.sign(session, key, message);
     // Peers ban the sender of an invalid signature, and a faulty Ed25519 signature can reveal the key.
-    if (!nativeVerifier.verify({ algorithm, publicKey, message, signature }))
+    if (!nativeVerifier.verify({ algorithm, publicKey, message, signature })) {
       throw failure("HSM_SIGNATURE", access.location);
+    }
     this.handles = { session, key };
     return signature;
   }

@@ -98,9 +98,11 @@ export async function keyNeedsPassphrase(path: string): Promise<boolean> {
 /** Throws unless the passphrase opens the key file. It does not need the HSM that the file may name. */
 export async function checkPassphrase(path: string, passphrase: string): Promise<void> {
   const file = await readFile(path);
-  if (!("pin" in file)) await readKeyFile(path, () => Promise.resolve(passphrase));
-  else if ((await unsealSecret(file.pin, pinContextOf(file), passphrase, NATIVE)) === undefined)
+  if (!("pin" in file)) {
+    await readKeyFile(path, () => Promise.resolve(passphrase));
+  } else if ((await unsealSecret(file.pin, pinContextOf(file), passphrase, NATIVE)) === undefined) {
     throw new KeyFileError("KEY_PASSPHRASE", { path });
+  }
 }
 
 /** Calls `passphrase` only if the key is encrypted. */

@@ -166,7 +166,8 @@ export class Pkcs11 {
   }
 
   tokens(): readonly Token[] {
-    const [slots, count] = [new BigUint64Array(SLOTS_MAX), words(SLOTS_MAX)];
+    const slots = new BigUint64Array(SLOTS_MAX);
+    const count = words(SLOTS_MAX);
     this.call("C_GetSlotList", 1, slots, count);
     return [...slots.subarray(0, Number(count[0]))].flatMap((slot) => {
       const info = Buffer.alloc(TOKEN_INFO.bytes);
@@ -201,7 +202,8 @@ export class Pkcs11 {
 
   /** Returns at most two objects, which is enough to detect an ambiguous template. */
   find(session: bigint, template: Template): readonly bigint[] {
-    const [objects, count] = [words(0, 0), words(0)];
+    const objects = words(0, 0);
+    const count = words(0);
     this.call("C_FindObjectsInit", session, ...attributesOf(template));
     this.call("C_FindObjects", session, objects, objects.length, count);
     this.call("C_FindObjectsFinal", session);
@@ -226,7 +228,8 @@ export class Pkcs11 {
   }
 
   sign(session: bigint, key: bigint, message: Uint8Array): Uint8Array {
-    const [signature, length] = [new Uint8Array(OUTPUT_BYTES_MAX), words(OUTPUT_BYTES_MAX)];
+    const signature = new Uint8Array(OUTPUT_BYTES_MAX);
+    const length = words(OUTPUT_BYTES_MAX);
     this.call("C_SignInit", session, words(CKM_EDDSA, 0, 0), key);
     this.call("C_Sign", session, message, message.length, signature, length);
     return signature.slice(0, Number(length[0]));

@@ -25,8 +25,9 @@ export function tlsProblem(files: TlsFiles, current: TlsFiles = files): string |
   try {
     const { from, to } = validityOf(files.cert);
     // OpenSSL itself accepts a wrong key if it is of another algorithm.
-    if (!new X509Certificate(files.cert).checkPrivateKey(createPrivateKey(files.key)))
+    if (!new X509Certificate(files.cert).checkPrivateKey(createPrivateKey(files.key))) {
       return "the key does not match the certificate";
+    }
     process.getBuiltinModule("node:tls").createSecureContext(files);
     if (files.cert === current.cert) return undefined;
     if (to <= Date.now()) return `the certificate expired at ${new Date(to).toISOString()}`;

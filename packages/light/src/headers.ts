@@ -23,16 +23,18 @@ export async function verifyHeaders(
   const head = await light.verifyHead(headProof);
   let leaf: Digest | undefined;
   for (const header of headers) {
-    if (leaf !== undefined && !equalBytes(header.parent, leaf))
+    if (leaf !== undefined && !equalBytes(header.parent, leaf)) {
       throw light.unproven(`the header of height ${header.height} does not follow the previous one`);
+    }
     leaf = headerDigest(chain, header);
   }
   const height = headers.at(-1)?.height ?? 0;
   if (
     leaf !== undefined &&
     !isInRange(chain.hasher, rangeOfHead(chain, head), { index: height - 1, leaf, path })
-  )
+  ) {
     throw light.unproven(`the header of height ${height} is not part of the chain`);
+  }
   return head.header;
 }
 
@@ -40,6 +42,7 @@ export async function verifyHeaders(
 export function verifyReceipts(light: LightClient, header: LedgerHeader, slice: ListSlice): void {
   const { chain } = light;
   const root = sliceRoot(chain.hasher, slice);
-  if (root === undefined || !equalBytes(receiptsRootOfTree(chain, slice.count, root), header.receiptsRoot))
+  if (root === undefined || !equalBytes(receiptsRootOfTree(chain, slice.count, root), header.receiptsRoot)) {
     throw light.unproven(`the receipts do not match the block at height ${header.height}`);
+  }
 }

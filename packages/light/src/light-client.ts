@@ -142,7 +142,7 @@ export class LightClient {
 
   /** Follows the validator set changes up to the given epoch, or up to the present. */
   async followSet(until: Epoch = Epoch.max): Promise<void> {
-    for (let count = 0; count < CHANGES_MAX; ) {
+    for (let count = 0; count < CHANGES_MAX;) {
       const from = this.trusted.epoch;
       const { items } = await this.source.setChanges(from);
       const followed = followSetChanges(this.set, items, until);
@@ -296,8 +296,9 @@ async function renewTrust(set: TrustedSet, options: LightOptions): Promise<void>
     const checkpoint = await readCheckpoint();
     if (checkpoint !== undefined) set.renew(checkpoint);
   }
-  if (witnesses !== undefined && set.needsWitnesses && set.state.conflict === undefined)
+  if (witnesses !== undefined && set.needsWitnesses && set.state.conflict === undefined) {
     await askWitnesses(set, witnesses, options);
+  }
 }
 
 /** N-157: each witness must lead from the trusted set to a recent block, and enough must reach the same set. */
@@ -307,7 +308,8 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
   const witnessAt = must(options.witnessAt, "the option witnessAt, because the trust point has witnesses");
   const failures: string[] = [];
   const ask = async (url: string): Promise<readonly TrustedSet[]> => {
-    const [copy, isTrusted] = [set.detached(), !set.isExpired];
+    const copy = set.detached();
+    const isTrusted = !set.isExpired;
     const reported = new TrustedSet(copy, { ...PORTABLE_CRYPTO, ...options });
     try {
       await new LightClient(witnessAt(url), copy, options).readHead();

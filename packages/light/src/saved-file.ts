@@ -48,8 +48,9 @@ export async function verifySavedFile<T>(
   }
 
   const { witnesses } = trusted;
-  if (witnesses === undefined)
+  if (witnesses === undefined) {
     throw new ClientError("SIGNERS_RETIRED", file.subject, "this client has no witnesses to confirm it");
+  }
 
   const confirmedBy = await confirmRoots(file, witnesses, options);
   return { contents: await verifyFromFirstSet(trusted, file), confirmedBy };
@@ -140,10 +141,12 @@ async function compareRoots(
     }
 
     const block = page.find((it) => it.height === height);
-    if (block === undefined || !block.isFinal)
+    if (block === undefined || !block.isFinal) {
       return { kind: "abstains", reason: `no final block at height ${height}` };
-    if (!equalBytes(block.stateRoot, stateRoot))
+    }
+    if (!equalBytes(block.stateRoot, stateRoot)) {
       return { kind: "contradicts", reason: `another state root at height ${height}` };
+    }
   }
 
   return { kind: "confirms" };

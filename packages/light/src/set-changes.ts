@@ -23,7 +23,7 @@ export async function fetchSetChanges(
   since: Epoch = Epoch.min,
 ): Promise<readonly SetChange[]> {
   const changes: SetChange[] = [];
-  for (let from = since; changes.length < FILE_CHANGES_MAX; ) {
+  for (let from = since; changes.length < FILE_CHANGES_MAX;) {
     const { items } = await source.setChanges(from);
     const last = items.at(-1);
     const earlier = items.filter((it) => it.finality.epoch < until);

@@ -121,7 +121,8 @@ export class TrustedSet {
 
   /** The stored state, unless the trust point has a newer set, or is more recent than an expired state. */
   get state(): TrustState {
-    const [stored, { initial }] = [this.store.load(), this];
+    const stored = this.store.load();
+    const { initial } = this;
     if (stored === undefined || stored.epoch < initial.epoch) return initial;
     return stored.confirmedAt < initial.confirmedAt && this.hasExpired(stored) ? initial : stored;
   }
@@ -185,8 +186,9 @@ export class TrustedSet {
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
     const { height } = finality;
     const known = this.recent.get(height);
-    if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality)))
+    if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality))) {
       return true;
+    }
     const committeeOf = () => new Committee(since, validators);
     const messages = new MessageVerifier(this.chain, committeeOf, this.crypto.verifier);
     const verified = messages.verify({ kind: "finality", finality });
@@ -206,11 +208,13 @@ export class TrustedSet {
     if (isRejection<LightCode>(verified)) return verified;
     const { latest, validators: before } = this.state;
     // All clients must agree on a set's first epoch, because its fingerprint covers that epoch.
-    if (equalBytes(concatBytes(...before), concatBytes(...validators)))
+    if (equalBytes(concatBytes(...before), concatBytes(...validators))) {
       return reject("SET_MISMATCH", { epoch });
+    }
     // K-7: a recovery retires the keys that signed `latest`, so they cannot have signed it afterwards.
-    if (finality.recovery !== undefined && latest !== undefined && latest.height > finality.height)
+    if (finality.recovery !== undefined && latest !== undefined && latest.height > finality.height) {
       this.stop([latest, finality]);
+    }
     this.update({ epoch: Epoch.of(epoch + 1), validators });
     return true;
   }
@@ -218,8 +222,9 @@ export class TrustedSet {
   /** Verifies an inclusion or absence proof against a final state root. */
   verifyEntry(claim: EntryClaim): Result<true, LightCode> {
     const { key, value, height, stateRoot, proof, finality } = claim;
-    if (finality.height !== height || !equalBytes(finality.stateRoot, stateRoot))
+    if (finality.height !== height || !equalBytes(finality.stateRoot, stateRoot)) {
       return reject("FINALITY_MISMATCH", { height });
+    }
     const verified = this.verifyFinality(finality);
     if (isRejection<LightCode>(verified)) return verified;
     return verifyEntryProof(this.crypto.hasher, toStateRoot(finality.stateRoot), { key, value }, proof);
@@ -235,8 +240,9 @@ export class TrustedSet {
   /** N-157: trusts a set that the witnesses or an anchor report, unless the client knows a newer one. */
   renew(checkpoint: Checkpoint): void {
     const { epoch, validators, confirmedAt } = checkpoint;
-    if (!this.hasExpired(checkpoint))
+    if (!this.hasExpired(checkpoint)) {
       this.update({ epoch, validators, confirmedAt, witnessedAt: confirmedAt });
+    }
   }
 
   /** N-157: trusts a set that the user has checked, and forgets the certificates verified before. */

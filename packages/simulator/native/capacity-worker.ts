@@ -7,5 +7,6 @@ import { loadProtocol } from "./protocol.ts";
 export type CurveTask = Omit<LoadSetup, "protocol"> & { readonly protocol: string };
 
 const task: CurveTask = workerData;
-for (const point of capacityCurve({ ...task, protocol: await loadProtocol(task.protocol) }))
+for (const point of capacityCurve({ ...task, protocol: await loadProtocol(task.protocol) })) {
   parentPort?.postMessage(point);
+}

@@ -21,7 +21,8 @@ import { SEED_MAX } from "./options.ts";
 import { loadCheckedProtocol } from "./protocol.ts";
 
 const SIZES = [4, 10, 31];
-const [CORES, CORES_MAX] = [8, 256];
+const CORES = 8;
+const CORES_MAX = 256;
 const MBPS = 1_000;
 const VERIFIERS_MAX = 64;
 const OUT = "out/sim";
@@ -71,10 +72,12 @@ interface Curve {
 /** Returns the path of a value that is missing, has another type than in `example`, or is a negative number. */
 function findDefect(value: unknown, example: unknown, path: string): string | undefined {
   if (typeof example === "number") return Number.isFinite(value) && Number(value) >= 0 ? undefined : path;
-  if (typeof example !== "object" || example === null)
+  if (typeof example !== "object" || example === null) {
     return typeof value === typeof example ? undefined : path;
-  if (typeof value !== "object" || value === null || Array.isArray(value) !== Array.isArray(example))
+  }
+  if (typeof value !== "object" || value === null || Array.isArray(value) !== Array.isArray(example)) {
     return path;
+  }
   const fields = Array.isArray(example)
     ? Object.keys(value).map((key) => [key, example[0]] as const)
     : Object.entries(example);
@@ -99,8 +102,9 @@ function readCalibration(path: string): Calibration {
   }
   const defect = findDefect(calibration, DEFAULT_CALIBRATION, "") ?? findInvalidCount(calibration);
   if (defect === "") throw new UsageError(`${path} must contain a JSON object. ${fix}`);
-  if (defect !== undefined)
+  if (defect !== undefined) {
     throw new UsageError(`${path} has no valid value at "${defect.slice(1)}". ${fix}`);
+  }
   return calibration;
 }
 
@@ -133,7 +137,8 @@ function checkModel(calibration: Calibration): string {
   ]);
   const errors = calibration.peaks.flatMap((real) => {
     const model = predictPeak(calibration, real.validators);
-    const [rate, cpu] = [model.rate / real.rate - 1, model.cpuMicros / real.cpuMicros - 1];
+    const rate = model.rate / real.rate - 1;
+    const cpu = model.cpuMicros / real.cpuMicros - 1;
     const cells = [model.rate, real.rate, percent(rate), model.cpuMicros, real.cpuMicros, percent(cpu)];
     printRow(widths, [real.validators, ...cells]);
     return [

@@ -24,8 +24,9 @@ async function runSearch(options: Options, run: SearchOptions): Promise<number> 
   });
   const { json } = summary;
   const [violation] = failed?.violations ?? [];
-  if (!options.json)
+  if (!options.json) {
     console.log(violation === undefined ? `${summary.table}\nNo violation found.` : summary.progress);
+  }
   const scenario =
     failed && violation && saveFailure(`failure-${failed.seed}`, failed.lines, violation, options, run);
   if (options.json) console.log(JSON.stringify({ ...json, violation: violation?.property, scenario }));

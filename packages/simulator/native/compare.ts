@@ -141,21 +141,24 @@ export async function compare(
   const jobs = integerFlag(flags, "jobs", 1, JOBS_MAX) ?? availableParallelism();
   const out = textFlag(flags, "out") ?? join(OUT, parse(file).name);
   const copy = join(out, EXPERIMENT_FILE);
-  if (resolve(copy) === resolve(file))
+  if (resolve(copy) === resolve(file)) {
     throw new UsageError(`The results would overwrite ${file}. Choose another directory with --out.`);
+  }
 
   const known = new Map([...BUILT_IN_PROTOCOLS, ...Object.entries(forks)]);
   const experiment = await readExperiment(file, known);
   const code = describeCode(Object.values(experiment.protocols));
-  if (experiment.code !== undefined && experiment.code !== code)
+  if (experiment.code !== undefined && experiment.code !== code) {
     console.error(`The results may differ. ${file} was run with ${experiment.code}. This is ${code}.`);
+  }
 
   createDirectory(out);
   await runExperiment({ ...experiment, code }, known, jobs, out);
 
   const { seeds } = experiment;
-  if (seeds.length > 1)
+  if (seeds.length > 1) {
     console.log(`In parentheses: the 95 % confidence interval over ${seeds.length} seeds.`);
+  }
   console.log(`${SIMULATION_NOTE} To model CPU time, run sim compare capacity.`);
   console.log(`The CSV and SVG files are in ${out}. Open report.html there to see all plots.`);
   console.log(`Code: ${code}. To repeat the results, run: sim compare ${copy}`);

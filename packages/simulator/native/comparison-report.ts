@@ -20,7 +20,8 @@ export const EXPERIMENT_FILE = "experiment.json";
 export const SIMULATION_NOTE = "Simulated hosts take no time to compute.";
 
 const COLUMN_GAP = 3;
-const [TABLE_DIGITS, CSV_DIGITS] = [3, 6];
+const TABLE_DIGITS = 3;
+const CSV_DIGITS = 6;
 const KEY_COLUMNS = ["network", "leader", "validators", "protocol"] as const;
 
 const CHART_FILE = "cost-and-gain.svg";

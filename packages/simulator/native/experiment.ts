@@ -195,10 +195,11 @@ function checkFaults(field: JsonField, { faults, validators, leaders }: Experime
     }
 
     const absent = new Set(absentValidators(outages));
-    if (absent.size > f)
+    if (absent.size > f) {
       field.fail(
         `stop ${absent.size} of ${size} validators for ever, but at most ${f} may fail. Add "untilMs".`,
       );
+    }
 
     const hasAbsentCorrect = [...absent].some((it) => it >= f);
     if (hasAbsentCorrect && leaders.includes("Byzantine")) {

@@ -47,8 +47,9 @@ export async function exploreCases(args: readonly string[]): Promise<number> {
   }
   const plantedFault = nameFlag(flags, "planted-fault", PLANTED_FAULTS);
   const { createReplica, rules } = await loadCheckedProtocol(textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL);
-  if (createReplica !== TOUCHMARK.createReplica)
+  if (createReplica !== TOUCHMARK.createReplica) {
     throw new UsageError("Only the standard replica can be explored. Use a fork that exports only rules.");
+  }
   const headings = ["states", "schedules", "ends", "healed", "violations", "CPU s"];
   console.log("case".padEnd(24) + headings.map((it) => it.padStart(11)).join(""));
   let violations = 0;

@@ -40,8 +40,9 @@ export function parseFlags(
         `Unknown flag ${token.rawName}. Did you mean --${closestMatch(token.name, known)}?`,
       );
     }
-    if (switches.includes(token.name) && token.value !== undefined)
+    if (switches.includes(token.name) && token.value !== undefined) {
       throw new UsageError(`${token.rawName} does not take a value.`);
+    }
     const earlier = listFlags.includes(token.name) ? textFlag(flags, token.name) : undefined;
     flags.set(token.name, earlier === undefined ? (token.value ?? true) : `${earlier},${token.value ?? ""}`);
   }

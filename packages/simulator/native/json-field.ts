@@ -51,8 +51,9 @@ export class JsonField {
   /** `items` describes the items in the plural. */
   list(lengthMin: number, lengthMax: number, items: string): readonly JsonField[] {
     const { value } = this;
-    if (Array.isArray(value) && value.length >= lengthMin && value.length <= lengthMax)
+    if (Array.isArray(value) && value.length >= lengthMin && value.length <= lengthMax) {
       return value.map((item, at) => new JsonField(this.file, `${this.path}[${at}]`, item));
+    }
 
     const length = lengthMin === lengthMax ? lengthMin : `${lengthMin} to ${lengthMax}`;
     return this.expected(`a list of ${length} ${items}`);

@@ -98,19 +98,19 @@ const SWITCHES = ["trace", "shrink", "json", "help", "no-epochs"] as const;
 export function parseOptions(args: readonly string[], command: string): Options {
   const flags = parseFlags(args, VALUE_FLAGS, SWITCHES);
   const seed = integerFlag(flags, "seed", 0, SEED_MAX);
-  const [timeline, scenario, trace] = [
-    textFlag(flags, "timeline"),
-    textFlag(flags, "scenario"),
-    flags.has("trace"),
-  ];
+  const timeline = textFlag(flags, "timeline");
+  const scenario = textFlag(flags, "scenario");
+  const trace = flags.has("trace");
   if (
     seed === undefined &&
     scenario === undefined &&
     (trace || flags.has("shrink") || timeline !== undefined)
-  )
+  ) {
     throw new UsageError("--trace, --shrink and --timeline require --seed or --scenario.");
-  if (seed !== undefined && scenario !== undefined)
+  }
+  if (seed !== undefined && scenario !== undefined) {
     throw new UsageError("--seed and --scenario cannot be combined.");
+  }
   return {
     command,
     help: flags.has("help"),

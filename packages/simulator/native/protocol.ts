@@ -55,10 +55,11 @@ function requireFastElection({ election }: Rules, path: string): void {
 export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   const builtIn = PROTOCOLS.get(nameOrPath);
   if (builtIn !== undefined) return builtIn;
-  if (!existsSync(nameOrPath))
+  if (!existsSync(nameOrPath)) {
     throw new UsageError(
       `--protocol must be ${[...PROTOCOLS.keys()].join(", ")} or an existing file, got "${nameOrPath}".`,
     );
+  }
   const fork = await importFork(nameOrPath);
   const defect = findForkDefect(fork);
   if (defect !== undefined) throw new UsageError(`${nameOrPath} ${defect}.`);
@@ -66,16 +67,19 @@ export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   if (rules !== undefined) requireFastElection(rules, nameOrPath);
   const protocol: Protocol = { ...TOUCHMARK, assumptions: undefined, ...simulation, createReplica, rules };
   const { properties, excludedProperties = [] } = protocol;
-  if (![properties, excludedProperties].every(Array.isArray))
+  if (![properties, excludedProperties].every(Array.isArray)) {
     throw new UsageError(`In ${nameOrPath}, properties and excludedProperties must be arrays of names.`);
+  }
   const { assumptions = [] } = protocol;
-  if (!Array.isArray(assumptions) || assumptions.some((it) => typeof it !== "string"))
+  if (!Array.isArray(assumptions) || assumptions.some((it) => typeof it !== "string")) {
     throw new UsageError(`In ${nameOrPath}, assumptions must be an array of sentences.`);
+  }
   const unknown = [...properties, ...excludedProperties].find((it) => !PROPERTY_NAMES.includes(it));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new UsageError(
       `${nameOrPath} names the unknown property "${unknown}". Choose from: ${PROPERTY_NAMES.join(", ")}.`,
     );
+  }
   return protocol;
 }
 

@@ -61,9 +61,9 @@ function runText(name: string, text: string, options: Options, run: SearchOption
     console.log(`${name}: ${scenario.steps.length} steps passed`);
     return EXIT_OK;
   }
-  if (options.shrink)
+  if (options.shrink) {
     saveFailure(`shrunk-${basename(name, ".scenario").replaceAll(" ", "-")}`, [text], first, options, run);
-  else {
+  } else {
     const exclusion = exclusionHelp(first, options.spec.protocol, run.protocol);
     console.error([...violations.map(violationText), `${exclusion}${name}: failed`].join("\n"));
   }
@@ -77,8 +77,9 @@ export function runScenarioFiles(path: string, options: Options, run: SearchOpti
     ? globSync("**/*.scenario", { cwd: path }).map((it) => join(path, it))
     : [path];
   if (files.length === 0) throw new UsageError(`${path} contains no .scenario file.`);
-  if (files.length > 1 && (options.timeline ?? options.out) !== undefined)
+  if (files.length > 1 && (options.timeline ?? options.out) !== undefined) {
     throw new UsageError("--timeline and --out require a single scenario file.");
+  }
   files.sort((a, b) => a.localeCompare(b));
   return Math.max(...files.map((it) => runText(basename(it), readFileSync(it, "utf8"), options, run)));
 }

@@ -8,5 +8,6 @@ const { spec, from, end, step, seconds }: WorkerTask = workerData;
 
 const search = new Search(await toSearchOptions(spec));
 const until = performance.now() + 1_000 * seconds;
-for (let seed = from; seed < end && performance.now() < until; seed += step)
+for (let seed = from; seed < end && performance.now() < until; seed += step) {
   parentPort?.postMessage(search.next(seed));
+}

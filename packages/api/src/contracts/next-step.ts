@@ -38,12 +38,13 @@ export function contractDisputeDefault({ status, account, dispute }: Contract): 
 /** The step that the contract's status waits for. An ACTIVE contract waits for none. */
 export function nextContractStep(contract: Contract): ContractStep | undefined {
   const { status } = contract;
-  if (status === "RETURNED" && hasOpenDispute(contract))
+  if (status === "RETURNED" && hasOpenDispute(contract)) {
     return {
       by: "provider",
       action: "close",
       otherwise: "The review is extended, until the open dispute has ended.",
     };
+  }
   const otherwise = contractDisputeDefault(contract);
   if (status === "DISPUTED" && otherwise !== undefined) return { by: "arbiter", action: "rule", otherwise };
   return STEPS[status];

@@ -45,7 +45,8 @@ export async function bisect(
   end: number,
   test: (it: number) => Promise<boolean>,
 ): Promise<number> {
-  let [low, high] = [from, end];
+  let low = from;
+  let high = end;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if (await test(middle)) high = middle;

@@ -50,8 +50,9 @@ export function dealOf(
 ): Deal {
   const fields: Fields = { ...Object(record).terms, ...Object(record) };
   // The community fund is only the formal issuer of a quality notice.
-  if (kind === "rcll" && fields["cause"] !== "recall" && fields["cause"] !== "block")
+  if (kind === "rcll" && fields["cause"] !== "recall" && fields["cause"] !== "block") {
     return { party: undefined, price: undefined };
+  }
   const party = PARTY_FIELDS.flatMap((role) => {
     const id = fields[role];
     return id instanceof Uint8Array ? [{ role, id: toId("acct", id) }] : [];

@@ -44,8 +44,9 @@ export function withoutDomains(document: JsonSchema, disabled: readonly string[]
     return choices.filter((it) => !kind?.omitted.includes(nameOf(it)));
   };
   const copy = (value: unknown, key = ""): unknown => {
-    if (key === "description" && typeof value === "string")
+    if (key === "description" && typeof value === "string") {
       return value.replace(LISTED_CHOICES, (names) => shorten(names.split(", ")).join(", "));
+    }
     if (!Array.isArray(value)) return typeof value === "object" && value !== null ? copyObject(value) : value;
     return (key === "enum" || key === "oneOf" ? shorten(value) : value).map((it) => copy(it));
   };

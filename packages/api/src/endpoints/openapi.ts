@@ -88,8 +88,9 @@ function componentNames(routes: readonly Route[], entities: readonly Entity[]): 
   for (const route of routes) {
     const operation = pascalCase(operationIdOf(route));
     add(`${operation}Request`, route.body?.json.schema);
-    for (const [status, { schema }] of responsesOf(route))
+    for (const [status, { schema }] of responsesOf(route)) {
       add(`${operation}${status === "200" ? "" : status}Response`, schema);
+    }
   }
   return names;
 }
@@ -154,8 +155,9 @@ function responseOf(
 ): JsonSchema {
   if (type === BYTES_TYPE) return { description, content: { [type]: {} } };
   const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, names);
-  if (type === STREAM_TYPE)
+  if (type === STREAM_TYPE) {
     return { description, content: { [type]: { schema: streamEventOf(jsonSchema) } } };
+  }
   return { description, content: { [type]: { schema: jsonSchema }, ...(hasCsv && { "text/csv": {} }) } };
 }
 

@@ -109,8 +109,9 @@ export type BatchResponse = ValueOf<typeof batchResponse>;
 function countItems(packed: Uint8Array): number {
   const lengths = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
   let count = 0;
-  for (let at = 0; at + LENGTH_PREFIX_BYTES <= packed.length; count++)
+  for (let at = 0; at + LENGTH_PREFIX_BYTES <= packed.length; count++) {
     at += LENGTH_PREFIX_BYTES + lengths.getUint32(at);
+  }
   return count;
 }
 
@@ -118,11 +119,12 @@ function parseBatch(packed: Uint8Array, countMax: number): readonly Uint8Array[]
   const count = countItems(packed);
   if (count > countMax) throw new Problem("BATCH_SIZE", `${count}`);
   const transactions = unpackList(packed);
-  if (transactions === undefined)
+  if (transactions === undefined) {
     throw new Problem(
       "BODY_MALFORMED",
       "Each transaction must be prefixed with its length as a 4-byte big-endian integer.",
     );
+  }
   if (transactions.length === 0) throw new Problem("BATCH_SIZE", "0");
   return transactions;
 }

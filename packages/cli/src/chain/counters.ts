@@ -9,7 +9,8 @@ import type { JsonObject } from "../terminal/output.ts";
 export const COUNTER_COLUMNS = ["used", "remaining"];
 
 function counterOf(id: string) {
-  const [offer, programme] = [idFromText("offr", id), idFromText("prog", id)];
+  const offer = idFromText("offr", id);
+  const programme = idFromText("prog", id);
   if (!isRejection(offer)) return { key: storeKey(offerSales, offer), totalField: "quantity" };
   if (!isRejection(programme)) return { key: storeKey(usedCapacity, programme), totalField: "capacity" };
   return undefined;

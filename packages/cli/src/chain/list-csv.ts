@@ -28,7 +28,8 @@ function amountColumn(
 ): CsvColumn {
   if (currency === undefined) return { ...column, name: `${column.name}InMinorUnits` };
   const read = (row: unknown) => {
-    const [amount, code] = [column.read(row), currency.read(row)];
+    const amount = column.read(row);
+    const code = currency.read(row);
     if (typeof amount !== "number") return undefined;
     const places = decimals.get(code);
     return places === undefined ? `${amount} minor units` : formatDecimal(amount, places);

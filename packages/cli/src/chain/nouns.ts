@@ -129,7 +129,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   const authenticity = subject && (await verifyAuthenticity(await provenReader(session), subject));
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
-  if (isJson)
+  if (isJson) {
     return out.record({
       warnings,
       authenticity: authenticity && authenticityJson(authenticity),
@@ -140,11 +140,13 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       ...counters,
       record: shape ? shownJson(shape, record) : record,
     });
+  }
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
-  if (isPublicPart)
+  if (isPublicPart) {
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
+  }
   out.note(
     isProven
       ? `Record verified at height ${height}.`
@@ -218,12 +220,15 @@ const PAGE_FLAGS: readonly Flag[] = [
 function filterFlags(entity: Entity): readonly Flag[] {
   const choices = statusesOf(entity).join(", ");
   const flags: Flag[] = [];
-  if (entity.linkIndex !== undefined)
+  if (entity.linkIndex !== undefined) {
     flags.push(["--of <record>", "Only records related to this participant, design or other record"]);
+  }
   if (choices !== "") flags.push(["--status <status>", `Only records with this status: ${choices}`]);
-  if (entity.idKind !== undefined)
-    for (const [name, { options }] of Object.entries(PERIOD_FIELDS))
+  if (entity.idKind !== undefined) {
+    for (const [name, { options }] of Object.entries(PERIOD_FIELDS)) {
       flags.push([`--${name} <date>`, options.hint ?? ""]);
+    }
+  }
   return flags;
 }
 
@@ -342,11 +347,13 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     const page = session.isCsv ? undefined : await read(undefined);
     if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
     else await printPage(session, entity, list, leading, page);
-    if (light !== undefined)
+    if (light !== undefined) {
       out.note(
         "Only the authenticity and the public fields of checked rows are verified. `touchmark unit verify ID` gives the reasons.",
       );
-    else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    } else {
+      out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    }
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

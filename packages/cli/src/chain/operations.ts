@@ -81,7 +81,8 @@ export async function signAndSubmit(
   request: string = fingerprintOf([op]),
 ): Promise<void> {
   const { once, signOnly } = options;
-  const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
+  const signing = parseSigningFlags(options);
+  const submitOptions = parseSubmitFlags(session, options);
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
   const sender = await session.publicKey(options.as);
   const chain = options.chain ?? (await session.chainId());
@@ -105,13 +106,14 @@ export async function signAndSubmit(
     once !== undefined &&
     !(await outbox.get(once)) &&
     (await Journal.pending(session.journalHome).get(fingerprint))
-  )
+  ) {
     throw new CliError(
       "OUTCOME_PENDING",
       EXIT.pending,
       "the same request was sent without --once, and its outcome is not known yet",
       "Run the command without --once to learn that outcome. Nothing new was signed.",
     );
+  }
   if (session.isDryRun) {
     const isResent = (await outbox.get(once ?? fingerprint)) !== undefined;
     return await withInvocation(session, {}, async (cli) => {
@@ -227,8 +229,9 @@ export function addOperationCommands(
   for (const noun of nouns) {
     const command = op.command(noun).description(describeNoun(noun));
     const names = verbsOf(noun).map((it) => it.name);
-    if (names.every((it) => omitted.includes(it)))
+    if (names.every((it) => omitted.includes(it))) {
       inDomain(optionalDomainOf("operation", names[0] ?? ""), command);
+    }
     if (needsVerbs(noun)) for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
   listCommand(omitted)(program, sessionOf);

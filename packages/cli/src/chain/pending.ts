@@ -23,11 +23,12 @@ export function pendingTransactions({ journalHome: home }: Session) {
     .map(([key, entry]) => ({ run: undefined, key, entry }));
   return [...single, ...steps].map(({ run, key, entry }) => {
     const transaction = readTransaction(entry.bytes);
-    if (isRejection(transaction))
+    if (isRejection(transaction)) {
       throw usageError(
         `${key}.json under ${home} is corrupt`,
         "Check whether its transaction executed, then delete the file.",
       );
+    }
     return { run, key, entry, transaction, txid: bytesToHex(transaction.txid) };
   });
 }
@@ -42,7 +43,8 @@ function opsOf(bytes: Uint8Array): string {
 
 async function resolveAll(session: Session): Promise<void> {
   const { out, isJson, timeoutMs, io } = session;
-  const [submitter, chainId] = [await session.submitter(), await session.chainId()];
+  const submitter = await session.submitter();
+  const chainId = await session.chainId();
   const pending = pendingTransactions(session).filter((it) => it.transaction.chainId === chainId);
   const resolved = new Map<string, Outcome>();
   const rows = await Promise.all(
@@ -108,8 +110,9 @@ const forgetCommand = command("chain tx forget <txid>", {
   examples: ["chain tx forget 9f86d081…"],
 }).onSession(async (session, txid: string) => {
   const found = pendingTransactions(session).find((it) => it.txid === txid);
-  if (found === undefined)
+  if (found === undefined) {
     throw notFoundError(`${txid} is not pending`, "See `touchmark chain tx pending`.", "NOT_PENDING");
+  }
   if (found.run !== undefined) await found.run.remove(found.run.entries());
   else await Journal.pending(session.journalHome).replace(found.key, found.entry, undefined);
   session.out.record({ forgotten: txid });

@@ -41,9 +41,9 @@ export async function printProofOutcome(
     outcome.kind !== "ok" && outcome.kind !== "received" && !isChipRefusal(outcome.code ?? "");
   if (isUnrelated && authenticity.result === "unverified") return await printOutcome(session, outcome);
   const { isVerified: isProven, isResent } = outcome;
-  if (isJson)
+  if (isJson) {
     out.record({ authenticity: authenticityJson(authenticity), ...outcomeRow(outcome), isProven, isResent });
-  else {
+  } else {
     const { txid, status, code, reason } = outcomeRow(outcome);
     out.note(...authenticityLines(authenticity), ...scopeLines(authenticity), "");
     const state = status === "ok" ? "recorded" : status;

@@ -17,11 +17,12 @@ const getCommand = command("chain proof get <key>", {
   examples: ["chain proof get unit1… > unit.proof"],
 }).onSession(async (session, text: string) => {
   const key = parseEntryKey(text);
-  if (key === undefined)
+  if (key === undefined) {
     throw usageError(
       `invalid state key ${text}`,
       "Use an id such as unit1…, a currency code, or acct1…/EUR.",
     );
+  }
   const { api } = session;
   const trusted = await session.trusted();
   const chainId = trusted?.chainId ?? (await api.status()).chainId;
@@ -29,12 +30,13 @@ const getCommand = command("chain proof get <key>", {
   const file = await fetchProof(api, chainId, key);
   // Do not output a proof that would fail verification, or that the node has replayed (N-150).
   const proven = trusted && verifyProofFile(trusted, file);
-  if (proven !== undefined && head !== undefined && proven.height < head.header.height)
+  if (proven !== undefined && head !== undefined && proven.height < head.header.height) {
     throw new ClientError(
       "STALE",
       api.url,
       `got height ${proven.height}, expected at least ${head.header.height}`,
     );
+  }
   session.io.out(`${JSON.stringify(file)}\n`);
 });
 

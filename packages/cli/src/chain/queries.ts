@@ -50,8 +50,9 @@ async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise
     return { items: rowsOf(toJson(blocksResponse, page)), next };
   };
   const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
-  for await (const rows of isCsv ? eachPage(read, count) : [await allItems(read, count)])
+  for await (const rows of isCsv ? eachPage(read, count) : [await allItems(read, count)]) {
     out.list(columns, rows, "No blocks yet.", { csvColumns: ["blockHash"], times: ["horizon"] });
+  }
   out.unproven();
 }
 
@@ -82,8 +83,9 @@ const blockCommand = command("chain block [height]", {
   out.record(isJson ? { ...block, transactions, finality } : { ...block, ...names });
   const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
   if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
-  if (session.isCsv && response.next !== undefined)
+  if (session.isCsv && response.next !== undefined) {
     await listLaterTransactions(session, response.height, response.next);
+  }
   out.unproven();
 });
 
@@ -177,8 +179,9 @@ const peersCommand = command("chain peers", {
   ];
   out.list(columns, rows, "No peers connected.", { table: "peers" });
   const banned = rowsOf({ items: bans });
-  if (banned.length > 0 || isCsv)
+  if (banned.length > 0 || isCsv) {
     out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
+  }
 });
 
 const clocksCommand = command("chain clocks", {

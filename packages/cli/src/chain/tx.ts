@@ -105,12 +105,14 @@ const getCommand = command("chain tx get <txid>", {
 }).onSession(async (session, text: string) => {
   const { out, isJson } = session;
   const bytes = hexToBytes(text);
-  if (bytes?.length !== TXID_BYTES)
+  if (bytes?.length !== TXID_BYTES) {
     throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
+  }
   session.readAccess.warnIfAnonymous();
   const claim = await session.api.transaction(toTxid(bytes));
   const proven = await provenResponse(session, claim);
-  const [response, isProven] = [proven ?? claim, proven !== undefined];
+  const response = proven ?? claim;
+  const isProven = proven !== undefined;
   const json = toJson(transactionResponse, response);
   if (isJson) return out.record({ ...objectOf(json), isProven });
   const { status, height, index, time, failure } = response;
@@ -154,11 +156,12 @@ const decodeCommand = command("chain tx decode <file>", {
 }).onSession(async ({ io, out }, file: string) => {
   const bytes = await readBytes(io, file);
   const described = describeTransaction(bytes);
-  if (isRejection(described))
+  if (isRejection(described)) {
     throw usageError(
       `invalid transaction in ${file}: ${described}`,
       "Pass the complete output of `touchmark chain tx sign`.",
     );
+  }
   const { body, isSigned } = described;
   out.record({ ...objectOf(body), isSigned });
 });

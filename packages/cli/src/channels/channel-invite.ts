@@ -18,8 +18,9 @@ const NODE_ADVICE = "Check the node's log, and repeat the command.";
 async function invitationFor(session: Session, { channel, node }: ChannelRequest): Promise<Json> {
   const path = join(session.nodeHome, "config", "ledger.secret");
   const peers = fromJson(peerList, (await callAdmin(session, { kind: "addresses" }, NODE_ADVICE))["items"]);
-  if (isRejection(peers))
+  if (isRejection(peers)) {
     throw usageError(`the node reported invalid peer addresses (${peers})`, NODE_ADVICE);
+  }
   const [secret, ...later] = ledgerSecretsFromText(await readText(session.io, path));
   if (secret === undefined) throw usageError(`${path} is corrupt`, "Ask another member to run this command.");
   if (later.length > 0) session.out.note(SECRET_ROTATED);

@@ -70,10 +70,11 @@ export class ChannelNode {
   /** Chooses the address and creates the keys, unless an earlier call did. */
   async describe(flags: ChannelNodeFlags): Promise<NonNullable<ChannelRequestInput["node"]>> {
     const address = await this.address(flags);
-    if (!existsSync(this.keyFile))
+    if (!existsSync(this.keyFile)) {
       await this.session.keys.writeFile(this.keyFile, newKey(), {
         isPlain: flags.insecurePlainKeys === true,
       });
+    }
     const { publicKey: encryptionKey } = await this.session.keys.custodianKey(this.keyFile);
     return { signer: await this.signer(), encryptionKey, address: multiaddressOf(address) };
   }
@@ -83,10 +84,8 @@ export class ChannelNode {
     const address = await this.address({});
     const { publicKey } = await this.signer();
     const others = peers.filter((it) => Buffer.compare(it.key, publicKey) !== 0);
-    const [genesisFile, secretFile] = [
-      join(this.directory, "genesis.json"),
-      join(this.directory, "ledger.secret"),
-    ];
+    const genesisFile = join(this.directory, "genesis.json");
+    const secretFile = join(this.directory, "ledger.secret");
     if (this.isPrepared) this.addPeers(others);
     else {
       writeJson(genesisFile, genesis.json);
@@ -95,8 +94,9 @@ export class ChannelNode {
     }
     // S-3: a second copy of the validator key could start a second node that signs conflicting messages.
     const firstKeyFile = join(this.directory, KEY_FILE);
-    for (const it of [genesisFile, secretFile, firstKeyFile, encryptionKeyPathOf(firstKeyFile)])
+    for (const it of [genesisFile, secretFile, firstKeyFile, encryptionKeyPathOf(firstKeyFile)]) {
       rmSync(it, { force: true });
+    }
     return `http://${LOOPBACK}:${address.portBase + PORTS.api}`;
   }
 
@@ -135,11 +135,12 @@ export class ChannelNode {
       flags.portBase ?? (typeof saved["portBase"] === "number" ? `${saved["portBase"]}` : undefined);
     const portBase = given === undefined ? await freePortBase() : parsePortBase(given);
     if (host === saved["host"] && portBase === saved["portBase"]) return { host, portBase };
-    if (this.isPrepared && existsSync(path))
+    if (this.isPrepared && existsSync(path)) {
       throw usageError(
         `the node in ${this.home} already has another address`,
         "Omit --host and --port-base. To move the node, edit its config/config.toml.",
       );
+    }
     writeDurably(path, `${JSON.stringify({ host, portBase })}\n`);
     return { host, portBase };
   }

@@ -143,13 +143,15 @@ export function nextStep(view: ChannelView): readonly string[] {
   const { summary, name, now } = view;
   const { status, closesAt, closure } = summary.record;
   const command = (verb: string, flags = "") => `\`touchmark channel ${verb} ${name}${flags}\``;
-  if (status === "PROPOSED")
+  if (status === "PROPOSED") {
     return [`The channel opens when every founder has run ${command("join", " --invitation FILE")}.`];
+  }
   if (status === "SETTLED") return ["The channel is closed, and its pool has been paid out."];
-  if (closesAt !== undefined)
+  if (closesAt !== undefined) {
     return [
       `The channel closes at ${timeToText(closesAt)}. To keep it open, start its nodes and run ${command("relay")}.`,
     ];
+  }
   if (closure === undefined) return openSteps(view, command);
   const ruleBy = timeToText(closure.ruleBy);
   return [
@@ -175,26 +177,30 @@ function openSteps(
   const { record, main, channel, unclaimed, anchorExpiry } = summary;
   const steps = outage === undefined ? [] : [outageStep(outage, name)];
   const lateAfter = LATE_INTERVALS * anchorInterval(record.anchorTimeout) + IDLE_BLOCK_TIME;
-  if (now > anchorExpiry)
+  if (now > anchorExpiry) {
     steps.push(
       `The anchor timeout has passed. Run ${command("relay")} to keep the channel open, or ${command("close", " --request")} to close it.`,
     );
-  else if (outage !== undefined)
+  } else if (outage !== undefined) {
     steps.push(`If no block is anchored by ${timeToText(anchorExpiry)}, a member can request closure.`);
-  else if (main.anchor.height === 0 || now - main.anchor.time > lateAfter)
+  } else if (main.anchor.height === 0 || now - main.anchor.time > lateAfter) {
     steps.push(
       `No recent block is anchored. Run ${command("relay")}, or a member can request closure after ${timeToText(anchorExpiry)}.`,
     );
-  else if (main.pending?.length || channel?.pending?.length)
+  } else if (main.pending?.length || channel?.pending?.length) {
     steps.push(
       `If transfers stay pending, ${command("relay", " --once")} delivers them or says why it cannot.`,
     );
-  if (unclaimed.length > 0)
+  }
+  if (unclaimed.length > 0) {
     steps.push(`The operator of each unclaimed validator must run ${command("join", " --invitation FILE")}.`);
-  if (record.closeVotes.length > 0)
+  }
+  if (record.closeVotes.length > 0) {
     steps.push(`The channel closes when every member has run ${command("close")}.`);
-  if (steps.length === 0 && channelRole(record, summary.me) === "member" && record.currencies.length > 0)
+  }
+  if (steps.length === 0 && channelRole(record, summary.me) === "member" && record.currencies.length > 0) {
     steps.push(`Move money with ${command("deposit", " AMOUNT")} and ${command("withdraw", " AMOUNT")}.`);
+  }
   return steps;
 }
 

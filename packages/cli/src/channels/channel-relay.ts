@@ -61,8 +61,9 @@ class RelayLog {
 
   round({ state, executed, problems }: RelayRound): void {
     const closesAt = state.main?.record.value.closesAt;
-    if (closesAt !== undefined)
+    if (closesAt !== undefined) {
       this.warn("main", `the channel closes at ${timeToText(closesAt)} unless a recent block is anchored`);
+    }
     for (const { to, description } of executed) this.line("info", to, `${description}: done`);
     for (const { chain, message } of problems) this.warn(chain, message);
     const failing = CHAIN_NAMES.filter((chain) => problems.some((it) => isFailure(it) && it.chain === chain));
@@ -87,13 +88,14 @@ async function relayOnce(relayer: Relayer, log: RelayLog): Promise<void> {
     log.round(round);
     if (round.executed.length + round.superseded > 0 && count < ONCE_ROUNDS_MAX) continue;
     const failure = round.problems.find(isFailure);
-    if (failure !== undefined)
+    if (failure !== undefined) {
       throw new CliError(
         "RELAY_FAILED",
         EXIT.unreachable,
         failure.message,
         "Check that the nodes of both chains are running, and that both know your key.",
       );
+    }
     const [deposits, withdrawals] = CHAIN_NAMES.map((it) => round.state[it]?.pending.length);
     return log.line(
       "info",
@@ -135,12 +137,13 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
   const relayer = Relayer.connect(clients, savedChannelId(main.session, name), { claims: true });
   const log = new RelayLog(main);
   if (flags.once) return await relayOnce(relayer, log);
-  if (flags.channelApiKeyFile === undefined)
+  if (flags.channelApiKeyFile === undefined) {
     log.line(
       "warn",
       undefined,
       "pass --channel-api-key-file, so that balances can be claimed after a closure",
     );
+  }
   const metrics = new RelayMetrics(name);
   const stopMetrics = port ? await metrics.serve(flags.metricsHost, port) : undefined;
   log.line(

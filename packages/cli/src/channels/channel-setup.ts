@@ -105,19 +105,21 @@ async function readInvitation({ io }: Session, file: string): Promise<ChannelInv
 }
 
 async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Promise<void> {
-  if (flags.module !== undefined)
+  if (flags.module !== undefined) {
     throw usageError("--module belongs to the invitation", "Pass it later, together with --invitation.");
+  }
   const saved = savedGenesis(cli.session, name);
   const node = new ChannelNode(cli.session, name);
   if (
     saved &&
     node.isPrepared &&
     (await isRetiredChannelKey(cli.client, saved.id, await readPublicKey(node.keyFile)))
-  )
+  ) {
     throw usageError(
       `you were removed from ${name}, and your node's key cannot be used again`,
       `Stop the node, run \`touchmark node recover key --channel ${name}\`, and repeat this command.`,
     );
+  }
   const { request, json } = await makeRequest(cli, name, flags);
   const file = flags.out ?? channelFileName("request", request);
   writeJson(file, json);
@@ -144,8 +146,9 @@ async function joinAsMember(
     : performTask(client, joinChannel, {}, given));
   client.stopDryRunBefore("prepare the channel's node");
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
-  if (savedGenesis(session, name) === undefined)
+  if (savedGenesis(session, name) === undefined) {
     session.channels.put(name, { nodes: [url], genesis: objectOf(genesis.json) });
+  }
   return { ...report, fields: session.isJson ? report.fields : report.details, record };
 }
 
@@ -170,18 +173,20 @@ async function acceptInvitation(
   const { session, client } = cli;
   const invitation = await readInvitation(session, file);
   const { genesis } = invitation;
-  if (genesis.body.name !== name)
+  if (genesis.body.name !== name) {
     throw usageError(
       `${file} is an invitation to ${genesis.body.name}, not ${name}`,
       "Check the name and the file.",
     );
+  }
   const saved = savedGenesis(session, name);
   if (saved !== undefined && !equalBytes(saved.id, genesis.id)) throw nameTaken(session, name);
-  if (flags.host !== undefined || flags.portBase !== undefined || flags.role !== undefined)
+  if (flags.host !== undefined || flags.portBase !== undefined || flags.role !== undefined) {
     throw usageError(
       "--host, --port-base and --role belong to the request",
       "Omit them, or omit --invitation.",
     );
+  }
   const modules = modulesForJoin(session, name, genesis.terms.modules, flags.module ?? []);
   if (flags.api !== undefined) {
     const { message, fields } = await joinAsGuest(cli, genesis, flags.api);
@@ -189,14 +194,16 @@ async function acceptInvitation(
     return cli.done({ message, fields, next: [`inbox --channel ${name}`] });
   }
   const node = new ChannelNode(session, name);
-  if (!existsSync(node.keyFile))
+  if (!existsSync(node.keyFile)) {
     throw usageError(
       `there is no request for ${name} in ${session.home}`,
       `A member first runs \`touchmark channel join ${name}\`. A guest passes the URL of a member's node with --api.`,
     );
+  }
   const { message, fields, record } = await joinAsMember(cli, invitation, false);
   await saveChannelModules(session, name, modules);
-  const [me, key] = [await client.me(), await readPublicKey(node.keyFile)];
+  const me = await client.me();
+  const key = await readPublicKey(node.keyFile);
   const isReplacement = record.members.some(
     (it) => equalBytes(it.account, me) && !equalBytes(it.validator, key),
   );
@@ -221,8 +228,9 @@ function parseParameters(pairs: readonly string[]): Readonly<Record<string, stri
 
 async function planOf(cli: Invocation, name: string, flags: CreateFlags): Promise<ChannelPlan> {
   const others: ChannelRequest[] = [];
-  for (const file of flags.member ?? [])
+  for (const file of flags.member ?? []) {
     others.push(await readChannelRequest(cli.client, name, file, await readText(cli.session.io, file)));
+  }
   return {
     name,
     arbiter: await cli.participant(flags.arbiter),
@@ -239,10 +247,12 @@ async function invitationFor({ client, session }: Invocation, plan: ChannelPlan)
   const path = join(session.channels.directoryOf(plan.name), "creation.json");
   const fingerprint = storageName(plan);
   const stored = existsSync(path) ? objectOf(await readJson(session.io, path)) : {};
-  if (stored["fingerprint"] === fingerprint && stored["invitation"] !== undefined)
+  if (stored["fingerprint"] === fingerprint && stored["invitation"] !== undefined) {
     return stored["invitation"];
-  if (new ChannelNode(session, plan.name).isPrepared || savedGenesis(session, plan.name) !== undefined)
+  }
+  if (new ChannelNode(session, plan.name).isPrepared || savedGenesis(session, plan.name) !== undefined) {
     throw nameTaken(session, plan.name);
+  }
   const invitation = await planChannel(client, plan);
   // An invalid genesis is reported here, and not stored.
   parseInvitation(invitation);

@@ -86,8 +86,9 @@ async function outageOf({ api, light }: TaskClient): Promise<ChannelOutage | und
 }
 
 function suggestKey({ hasKey, session, out }: Invocation, purpose: string): void {
-  if (!hasKey && session.keys.names().length > 1)
+  if (!hasKey && session.keys.names().length > 1) {
     out.note(`You have several keys. Pass --as NAME to see ${purpose}.`);
+  }
 }
 
 const listCommand = command("channel list", {

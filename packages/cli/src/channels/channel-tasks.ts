@@ -57,12 +57,13 @@ async function openChannel(main: Invocation, task: AnyTask, entries: Entries) {
   const session = main.session.on(saved);
   if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
   const explain = (error: unknown): never => {
-    if (READ_BALANCES.includes(task) && error instanceof InputError && error.code === "ACCESS_DENIED")
+    if (READ_BALANCES.includes(task) && error instanceof InputError && error.code === "ACCESS_DENIED") {
       throw new InputError(
         error.message,
         `Run \`touchmark node admin api-key issue NAME --channel ${saved}\`, save the key in a file, and pass it with --channel-api-key-file.`,
         error.code,
       );
+    }
     if (SIGNED_IN_CHANNEL.includes(task)) rethrowInChannel(session)(error);
     throw error;
   };
@@ -76,8 +77,9 @@ async function perform(
   apiKeyFile?: string,
 ): Promise<void> {
   const { given, session, explain } = await openChannel(main, task, entries);
-  if (session.channel !== undefined && apiKeyFile !== undefined)
+  if (session.channel !== undefined && apiKeyFile !== undefined) {
     await main.on(session.withApiKeyFile(apiKeyFile));
+  }
   await main.report((await performTask(main.client, task, entries, given).catch(explain)).report);
 }
 

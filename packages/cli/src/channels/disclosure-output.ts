@@ -39,11 +39,12 @@ export function openDisclosure(session: Session, text: string): Promise<Verified
       return await readDisclosure(main, id);
     }
     const json = await readJson(session.io, text);
-    if (!isDisclosureProof(json))
+    if (!isDisclosureProof(json)) {
       throw usageError(
         `${text} is not the proof file of a disclosure`,
         "Use a file from `touchmark channel disclose --out`, or an id that starts with dscl1.",
       );
+    }
     await refreshTrust(options.trusted, NATIVE_CRYPTO);
     return await withCurrentStatus(main, await verifyDisclosureProof(options.trusted, json, NATIVE_CRYPTO));
   });

@@ -15,11 +15,12 @@ export function onMainChain(add: AddCommands): AddCommands {
     add(program, (command) => {
       const [named] = command.args;
       const { channel } = command.optsWithGlobals<GlobalOptions>();
-      if (channel && named !== undefined && channel !== named)
+      if (channel && named !== undefined && channel !== named) {
         throw usageError(
           `the command names the channel ${named}, but --channel is ${channel}`,
           "Leave out --channel.",
         );
+      }
       return sessionOf(command).on(undefined);
     });
 }

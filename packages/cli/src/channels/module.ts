@@ -23,8 +23,9 @@ async function install(session: Session, found: ModulePackage): Promise<void> {
   const { channel, root, io } = session;
   if (channel !== undefined) return await installChannelModule(session, channel, found);
   const genesis = join(root, "config", "genesis.json");
-  if (!existsSync(genesis))
+  if (!existsSync(genesis)) {
     throw usageError("no channel given", "Pass --channel NAME, or --home with the home of a channel's node.");
+  }
   requireUnmodified(modulesOfGenesis(await readJson(io, genesis)), found);
   await saveModule(nodeModulesDirectory(root), found);
 }

@@ -44,9 +44,11 @@ export class RelayMetrics {
   /** Resolves to a function that stops the server. */
   serve(host: string, port: number): Promise<() => void> {
     const server = createServer(({ url }, response) => {
-      if (url?.split("?")[0] === "/metrics")
+      if (url?.split("?")[0] === "/metrics") {
         response.writeHead(200, { "content-type": CONTENT_TYPE }).end(this.render());
-      else response.writeHead(404).end();
+      } else {
+        response.writeHead(404).end();
+      }
     });
     return new Promise((resolve, reject) => {
       server.on("error", (cause) => {

@@ -119,7 +119,8 @@ function addFund(parent: Command, sessionOf: SessionOf): void {
       const devnet = existingDevnet(session.keys.isDevnet ? session.home : devnetDirectory(session, command));
       const options = { ...command.optsWithGlobals<GlobalOptions>(), home: devnet.directory, as: "bank" };
       await withInvocation(new Session(session.io, options), {}, async (cli) => {
-        const [to, { amount }] = [await cli.participant(name), await cli.money(text, CURRENCY)];
+        const to = await cli.participant(name);
+        const { amount } = await cli.money(text, CURRENCY);
         await giveMoney(new Actors(devnet, session.io.interrupted), [to], amount);
         cli.done({
           message: `Gave ${name} ${await cli.client.money(amount, CURRENCY)}.`,
@@ -143,8 +144,9 @@ function parsePortBase(text: string | undefined): number | undefined {
 
 function checkDemoNames(demo: DevnetOptions["demo"]): void {
   const unknown = demo === true ? undefined : demo?.find((name) => !Object.hasOwn(DEMOS, name));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw usageError(`unknown demo ${unknown}`, `Use --demo alone, or with some of: ${DEMO_NAMES}.`);
+  }
 }
 
 function servicesOf({ demo, exit, servers }: DevnetOptions): readonly ServiceName[] {
@@ -167,11 +169,12 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
   const { validators, portBase, access, demo, protocol } = options;
   if (process.platform === "win32") throw usageError("a devnet cannot run on Windows", "Run it in WSL 2.");
   checkDemoNames(demo);
-  if (protocol !== undefined && !existsSync(protocol))
+  if (protocol !== undefined && !existsSync(protocol)) {
     throw usageError(
       `no such file: ${protocol}`,
       "Pass --protocol a file that exports rules or createReplica.",
     );
+  }
   const plan = {
     directory,
     access,
@@ -182,13 +185,15 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
     hasCompanyNames: demo !== undefined,
   };
   const existing = findDevnet(plan);
-  if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped")
+  if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped") {
     return await useRunningDevnet(session, existing, options);
-  if (existing !== undefined && protocol !== undefined && protocolOf(existing) === undefined)
+  }
+  if (existing !== undefined && protocol !== undefined && protocolOf(existing) === undefined) {
     throw usageError(
       `the devnet in ${directory} uses the standard protocol`,
       "Create a separate devnet for the fork with --home DIRECTORY.",
     );
+  }
   await requireFreePorts(existing ?? plan, servicesOf(options));
   out.note(`Starting a local network in ${directory}`);
   await startDevnet(session, existing ?? (await openDevnet(io, plan)), options);
@@ -201,11 +206,12 @@ async function useRunningDevnet(
   { demo, protocol }: DevnetOptions,
 ): Promise<void> {
   const url = `${webUrl(devnet, 0)}/`;
-  if (demo === undefined || protocol !== undefined)
+  if (demo === undefined || protocol !== undefined) {
     throw usageError(
       `the devnet in ${devnet.directory} is already running at ${url}`,
       "Stop it first, or create a separate devnet with --home DIRECTORY --port-base PORT.",
     );
+  }
   out.note(`Using the running network in ${devnet.directory}`);
   let status = await devnetStatus(io, devnet);
   if (status === "starting") out.note("  Wait until its setup and its demo have finished");
@@ -214,8 +220,9 @@ async function useRunningDevnet(
     status = await devnetStatus(io, devnet);
   }
   try {
-    if (status === "stopped")
+    if (status === "stopped") {
       throw usageError("the devnet has stopped", "Run this command again to start it.");
+    }
     await runDemos(out, connectToDevnet(io, devnet), demo);
   } catch (error) {
     if (!io.interrupted.aborted) throw error;
@@ -303,8 +310,9 @@ async function runDemos(
   return await withOperatorApis(devnet, anonymous, async (apis) => {
     if (demo !== true) {
       await requireDemoDomains(context.actors, demo);
-      for (const name of demo)
+      for (const name of demo) {
         if (!signal.aborted) await DEMOS[name]?.({ ...context, apis, out: demoOutput(out) });
+      }
       return undefined;
     }
     const path = demoReportPath(devnet);

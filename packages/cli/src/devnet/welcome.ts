@@ -30,8 +30,9 @@ export function saveNetwork({ root, networks }: Session, devnet: Devnet): string
   const genesis = objectOf(JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")));
   new Networks(directory).put(NETWORK, { nodes, genesis });
   const isNameTaken = networks.all.some(([name, { home }]) => name === NETWORK && home !== directory);
-  if (root === directory || isNameTaken || existsSync(join(root, "genesis.json")))
+  if (root === directory || isNameTaken || existsSync(join(root, "genesis.json"))) {
     return `export TOUCHMARK_HOME=${directory}`;
+  }
   networks.put(NETWORK, { nodes, genesis, home: directory });
   return networks.inUse === NETWORK ? undefined : `touchmark config network use ${NETWORK}`;
 }

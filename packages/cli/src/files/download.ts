@@ -29,8 +29,9 @@ function checkDestination(
 ) {
   if (path === undefined) return;
   const existing = statSync(path, { throwIfNoEntry: false });
-  if (existing !== undefined && !(mayExist && existing.isFile()))
+  if (existing !== undefined && !(mayExist && existing.isFile())) {
     throw usageError(`${path} already exists`, `Choose another file name with ${flag}.`);
+  }
   try {
     accessSync(dirname(path), constants.W_OK);
   } catch (cause) {
@@ -74,8 +75,9 @@ export const addCommands = taskCommand(downloadFile, {
     const { record, request, key } = cli.hasKey
       ? (await performTask(client, downloadFile, entries, { file: id, kit: false, destination })).result
       : await fetchFile(client, { ...destination, file: id });
-    if (key === undefined && (saveKey ?? saveCiphertext) !== undefined)
+    if (key === undefined && (saveKey ?? saveCiphertext) !== undefined) {
       cli.warn("the file is public, so it has no key or ciphertext to save");
+    }
     if (key !== undefined && saveKey !== undefined) await addEncryptionKey(saveKey, key);
     cli.done({
       message: `Saved ${out}. It matches the digest on the ledger.`,

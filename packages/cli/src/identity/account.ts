@@ -16,7 +16,8 @@ function untilText(until: Nanos | undefined): string {
 
 function recoveryText({ recovery }: Participant): string | undefined {
   if (recovery === undefined) return undefined;
-  const [key, due] = [bytesToHex(recovery.key), timeToText(recovery.due)];
+  const key = bytesToHex(recovery.key);
+  const due = timeToText(recovery.due);
   return recovery.second === undefined
     ? `ends unless a second registrar confirms key ${key} by ${due}`
     : `key ${key} takes over at ${due}`;

@@ -53,11 +53,12 @@ const rotateKeyCommand = taskCommand(rotateKey, {
     const oldKey = await session.keys.publicKey(name);
     const { recoveryKey } = await client.require(participants, await client.me());
     const isRecovery = recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey;
-    if (flags.key === undefined && isRecovery)
+    if (flags.key === undefined && isRecovery) {
       throw usageError(
         `${name} is your recovery key, which is not replaced`,
         "Name the new key with --key NAME.",
       );
+    }
     const pending = flags.key ?? `${name}.new`;
     const signer = await openOrCreateKey(cli, pending, flags);
     const { report } = await performTask(client, rotateKey, entries, { signer });
@@ -97,10 +98,11 @@ const requestRecoveryCommand = command("participant request-recovery <participan
   const isCustomer = isAdmitted(await cli.client.require(participants, participant));
   const recoveryCode = isCustomer ? await cli.session.io.promptHidden("Recovery code, if any: ") : undefined;
   const text = recoveryTransferText(participant, signer.publicKey);
-  if (isCustomer && !recoveryCode)
+  if (isCustomer && !recoveryCode) {
     cli.client.warn(
       `If you have allowed recovery by bank, repeat your first transfer, with any amount and this text: ${text}`,
     );
+  }
   printKeyRequest(
     cli,
     await requestRecovery(cli.client, { participant, signer, recoveryCode }),

@@ -41,11 +41,12 @@ interface SignUpFlags extends NewKeyFlags {
 function profileOf({ name, country, role = [], legalId }: SignUpFlags): SignUpProfile {
   const roles = [...TRADING_ROLES].filter((it) => role.includes(it));
   const unknown = role.find((it) => !roles.some((known) => known === it));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw usageError(
       `you cannot apply for the role ${unknown}`,
       `Choose from ${[...TRADING_ROLES].join(", ")}.`,
     );
+  }
   return {
     name,
     country,
@@ -54,8 +55,9 @@ function profileOf({ name, country, role = [], legalId }: SignUpFlags): SignUpPr
 }
 
 async function sentCodeOf(cli: Invocation, server: RegistrarServer, flags: SignUpFlags): Promise<SentCode> {
-  if (flags.ticket === undefined && flags.code === undefined)
+  if (flags.ticket === undefined && flags.code === undefined) {
     return await sendEmailCode(cli.client, server, flags.email);
+  }
   const ticket = hexToBytes(flags.ticket ?? "");
   if (ticket?.length === TICKET_BYTES) return { email: parseEmail(flags.email), ticket };
   throw usageError(
@@ -85,7 +87,9 @@ const signUpCommand = command("participant sign-up", {
     PLAIN_KEYS_FLAG,
   ],
 }).onRead(async (cli, flags: SignUpFlags) => {
-  const [{ client }, profile, { key = keyNameOf(flags.name) }] = [cli, profileOf(flags), flags];
+  const { client } = cli;
+  const profile = profileOf(flags);
+  const { key = keyNameOf(flags.name) } = flags;
   await checkSignUp(client, profile);
   const registrar = flags.registrar === undefined ? undefined : await cli.participant(flags.registrar);
   const server = await chooseRegistrarServer(client, profile.business ? "business" : "customer", registrar);
@@ -105,8 +109,9 @@ const signUpCommand = command("participant sign-up", {
   if (profile.business) client.warn(BUSINESS_CODE_ADVICE);
   const account = await signUp(client, { ...profile, server, confirmation, signer, recoveryCode });
   cli.session.readAccess.prefer(key);
-  if (account !== undefined)
+  if (account !== undefined) {
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
+  }
   const outcome =
     account === undefined
       ? `${sender} has your application, and will answer by email.`

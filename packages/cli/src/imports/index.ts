@@ -11,8 +11,9 @@ export const addCommands = commands(
     taskCommand(task, {
       flags: [["--refused <path>", "Skip invalid rows, and save them as CSV to correct and import"]],
       async run(cli, entries, { refused }: { readonly refused?: string }) {
-        if (refused !== undefined && existsSync(refused))
+        if (refused !== undefined && existsSync(refused)) {
           throw usageError(`${refused} already exists`, "Choose another file name with --refused.");
+        }
         const performed = await performTask(cli.client, task, entries, refused ? { skipInvalid: true } : {});
         await printReport(cli, task, performed);
         const { refusedCsv }: Readonly<Record<string, unknown>> = Object(performed.result);

@@ -19,8 +19,9 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
     ...library.importBankFile(store, { ...account, ...format }, file),
   }));
   cli.out.list(["file", "kind", "added", "known", "otherAccounts"], rows, "");
-  if (rows.some((it) => it.otherAccounts > 0))
+  if (rows.some((it) => it.otherAccounts > 0)) {
     cli.warn(`Statements that are not for ${account.iban} in ${format.code} were ignored.`);
+  }
 });
 
 const reviewCommand = databaseCommand("integrations bank review", {

@@ -15,12 +15,13 @@ export const eraseCommand = databaseCommand("integrations erase <person>", {
     const account = idFromText("acct", person);
     const subject = isRejection(account) ? people.findByEmail(parseEmail(person)) : { account };
     // Also for an unknown person, because the call finishes an erasure that was interrupted.
-    if (!library.erasePerson(people, subject ?? {}))
+    if (!library.erasePerson(people, subject ?? {})) {
       throw new InputError(
         "this server holds nothing about the person",
         "Check the address or the id.",
         "NOT_FOUND",
       );
+    }
   } finally {
     people.db.close();
   }

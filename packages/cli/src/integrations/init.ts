@@ -47,8 +47,9 @@ async function prepare({ session, client }: Invocation, company: Id<"acct">, nam
   const settings = readSettings(config, defaults);
   // The key is outside the data directory, so that backups of the data do not contain it.
   const keyFile = settings.keyFile ?? `${resolve(settings.dataDirectory)}.key`;
-  if (!existsSync(keyFile))
+  if (!existsSync(keyFile)) {
     await session.keys.writeFile(keyFile, newKey(), { isPlain: flags.insecurePlainKeys === true });
+  }
   const request = await requestAppointment(
     client,
     nativeSignerOf(await session.keys.readFile(keyFile)),

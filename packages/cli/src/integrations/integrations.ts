@@ -101,14 +101,16 @@ const createCommand = databaseCommand("integrations key create <name>", {
   const known = library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes));
   const scopes = flags.scope ?? [];
   const unknown = scopes.find((it) => !known.some(([scope]) => scope === it));
-  if (unknown !== undefined || scopes.length === 0)
+  if (unknown !== undefined || scopes.length === 0) {
     throw usageError(
       unknown === undefined ? "an API key needs a scope" : `unknown scope ${unknown}`,
       ["Pass --scope with one of these:", ...known.map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
     );
+  }
   const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
-  if (flags.limit === undefined && (flags.period ?? flags.currency) !== undefined)
+  if (flags.limit === undefined && (flags.period ?? flags.currency) !== undefined) {
     throw usageError("--period and --currency need --limit", "Pass --limit with an amount.");
+  }
   const limit = flags.limit === undefined ? undefined : await parseLimit(cli.client, flags.limit, flags);
   const secret = await keys.create(name, scopes, { captureQuotaBytes: quota, limit });
   if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
@@ -185,8 +187,9 @@ const auditCommand = databaseCommand("integrations audit", {
     rows,
     "No requests.",
   );
-  if (next !== undefined && !cli.session.isJson)
+  if (next !== undefined && !cli.session.isJson) {
     cli.session.io.err(`For older requests, add --cursor ${next}.\n`);
+  }
 });
 
 const readmitCommand = databaseCommand("integrations readmit <account>", {
@@ -194,8 +197,9 @@ const readmitCommand = databaseCommand("integrations readmit <account>", {
   examples: ["integrations readmit acct1… --as mia"],
   onAnyReplica: true,
 }).onOpen(async ({ cli, shared, library }, account: string) => {
-  if (!(await (await library.SignOnStore.open(shared)).readmit(account)))
+  if (!(await (await library.SignOnStore.open(shared)).readmit(account))) {
     throw usageError(`nobody signs in as ${account}`, "Use the full id that the refused sign-in shows.");
+  }
   cli.done({ message: "The person can sign in again.", fields: { account } });
 });
 

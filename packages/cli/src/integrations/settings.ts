@@ -83,8 +83,9 @@ export function databaseCommand(
       declared.onRead(async (cli, ...args: Args) => {
         const loaded = await loadIntegrations(cli.session, cli.session.options);
         const { library, plan, config } = loaded;
-        if (plan.settings.isSecondary && !onAnyReplica)
+        if (plan.settings.isSecondary && !onAnyReplica) {
           config.fail("secondary", "this command needs the primary replica's data", "Run it on the primary.");
+        }
         const shared = await library.openSharedDatabase(plan.settings);
         const db = new library.Database(plan.settings.dataDirectory);
         try {

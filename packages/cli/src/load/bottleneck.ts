@@ -24,10 +24,12 @@ export interface Bottleneck {
 
 const MS_PER_SECOND = 1_000;
 /** A thread or a host is saturated from the first percentage, and has clear spare time below the second. */
-const [SATURATED_PERCENT, SPARE_PERCENT] = [85, 60];
+const SATURATED_PERCENT = 85;
+const SPARE_PERCENT = 60;
 const THROTTLED_PERCENT = 25;
 /** Failures count from the first share. Below the second, they may be a symptom of a saturated resource. */
-const [FAILED_SHARE, MAINLY_FAILED_SHARE] = [0.01, 0.1];
+const FAILED_SHARE = 0.01;
+const MAINLY_FAILED_SHARE = 0.1;
 const COMPLETED_SHARE = 0.95;
 /** A period is behind if a tenth of its requests waited this long in the generator. */
 const QUEUED_MS = 100;
@@ -103,9 +105,10 @@ function isBehind(run: Measurements, period: Period): boolean {
 /** The consecutive periods that were behind, around the one with the highest target. */
 function slowPeriods(run: Measurements): readonly Period[] {
   const groups: Period[][] = [[]];
-  for (const period of run.stagePeriods)
+  for (const period of run.stagePeriods) {
     if (isBehind(run, period)) groups.at(-1)?.push(period);
     else groups.push([]);
+  }
   return maxBy(groups, (group) => Math.max(-1, ...group.map((it) => it.target ?? 0))) ?? [];
 }
 
@@ -114,7 +117,8 @@ function usagesOf(histories: readonly History[], window: Window): readonly Usage
 }
 
 function evidenceOf(resources: Resources, window: Window) {
-  const [nodes, generators] = [usagesOf(resources.nodes, window), usagesOf(resources.generators, window)];
+  const nodes = usagesOf(resources.nodes, window);
+  const generators = usagesOf(resources.generators, window);
   const stages = nodes.flatMap((it) => Object.entries(it.stageMs ?? {}));
   const slowest = maxBy(stages, ([, ms]) => ms);
   const seconds = (ms: number) => Math.round(ms / MS_PER_SECOND);
@@ -145,7 +149,7 @@ function busyThread({ node, generator, host, localNodes, when, stage }: Evidence
     it.busyPercent >= SATURATED_PERCENT &&
     (isHostFull && isLocal ? it.cpuPercent >= SPARE_PERCENT : true) &&
     it.busyPercent >= (other?.busyPercent ?? 0);
-  if (generator !== undefined && isCause(generator, node, true))
+  if (generator !== undefined && isCause(generator, node, true)) {
     return {
       kind: "generator",
       summary: `The load generator limited the run: ${when}, its event loop was ${generator.busyPercent}% busy and it used ${generator.cpuPercent}% of a core.`,
@@ -153,6 +157,7 @@ function busyThread({ node, generator, host, localNodes, when, stage }: Evidence
         ? "Run the generator on a host with free cores."
         : "Raise --processes, or use more hosts.",
     };
+  }
   if (
     node === undefined ||
     !isCause(
@@ -160,8 +165,9 @@ function busyThread({ node, generator, host, localNodes, when, stage }: Evidence
       undefined,
       localNodes.some((it) => it.name === node.name),
     )
-  )
+  ) {
     return undefined;
+  }
   return {
     kind: "node",
     summary: `Node ${node.name} limited the run: ${when}, its ${node.busiestThread} thread was ${node.busyPercent}% busy, it used ${node.cpuPercent}% of a core${stage}.`,
@@ -171,17 +177,19 @@ function busyThread({ node, generator, host, localNodes, when, stage }: Evidence
 
 function busyCores({ nodes, localNodes, generators, host, when, stage }: Evidence): Bottleneck | undefined {
   const node = nodes.find(usesAllCores);
-  if (node !== undefined)
+  if (node !== undefined) {
     return {
       kind: "node",
       summary: `Node ${node.name} limited the run: ${when}, it used ${node.cpuPercent}% of the ${100 * (node.cores ?? 0)}% CPU that it has${stage}.`,
       advice: "Give the node more cores.",
     };
+  }
   if (host === undefined || !usesAllCores(host)) return undefined;
   // Other programs on the host do not limit threads that are mostly idle.
   if ([...localNodes, ...generators].every((it) => it.busyPercent < SPARE_PERCENT)) return undefined;
   const cpuOf = (list: readonly Usage[]) => list.reduce((sum, it) => sum + it.cpuPercent, 0);
-  const [own, ofNodes] = [cpuOf(generators), cpuOf(localNodes)];
+  const own = cpuOf(generators);
+  const ofNodes = cpuOf(localNodes);
   return {
     kind: "host",
     summary: `This host's CPU limited the run: ${when}, ${ofNodes > 0 ? `the nodes used ${ofNodes}%, ` : ""}the generator used ${own}% and other processes used ${Math.max(0, host.cpuPercent - own - ofNodes)}%, of ${100 * (host.cores ?? 0)}% in all.`,
@@ -213,14 +221,16 @@ function mainFailure(run: Measurements) {
 
 function causeOfFailure(code: string, text: string): Bottleneck | undefined {
   const quota = QUOTAS.get(code);
-  if (quota !== undefined)
+  if (quota !== undefined) {
     return { kind: "quota", summary: `${quota[0]} limited the run: ${text}.`, advice: quota[1] };
-  if (OUTAGES.has(code))
+  }
+  if (OUTAGES.has(code)) {
     return {
       kind: "outage",
       summary: `An unavailable node limited the run: ${text}.`,
       advice: "Check the nodes' logs.",
     };
+  }
   if (SYMPTOMS.has(code)) return undefined;
   const meaning = meaningOf(code);
   return {
@@ -254,12 +264,13 @@ function headroomOf({ node, generator, stage }: Evidence): string {
 /** For a run that was slow although nothing was saturated. `symptom` describes its timeouts or backpressure. */
 function withoutSaturation(run: Measurements, evidence: Evidence, symptom: string | undefined): Bottleneck {
   const unknown = `It is not clear what limited the run: ${symptom === undefined ? "" : `${symptom}, `}`;
-  if (!evidence.isComplete)
+  if (!evidence.isComplete) {
     return {
       kind: "unknown",
       summary: `${unknown}the metrics of ${evidence.nodes.length === 0 ? "the" : "some"} nodes were unavailable, while ${headroomOf(evidence)}.`,
       advice: METRICS_ADVICE,
     };
+  }
   const isClosedLoop = run.stages.some((it) => it.rates === undefined);
   if (symptom === undefined && (isClosedLoop || run.delayed > MAINLY_FAILED_SHARE * run.completed)) {
     const waits = isClosedLoop
@@ -281,35 +292,41 @@ function withoutSaturation(run: Measurements, evidence: Evidence, symptom: strin
 }
 
 export function bottleneckOf(run: Measurements, resources: Resources): Bottleneck {
-  if (run.completed === 0 || run.rate === undefined)
+  if (run.completed === 0 || run.rate === undefined) {
     return {
       kind: "unknown",
       summary:
         "It is not clear what limited the run: it ended during the warm-up, or before the first response.",
       advice: "Run a longer test.",
     };
-  const [slow, failure, { measured }] = [slowPeriods(run), mainFailure(run), run];
+  }
+  const slow = slowPeriods(run);
+  const failure = mainFailure(run);
+  const { measured } = run;
   const window = {
     from: slow[0]?.from ?? measured.from,
     to: Math.min(measured.to, slow.at(-1)?.to ?? measured.to),
   };
   const evidence = evidenceOf(resources, window);
   const keptUp = slow.length === 0 && failure === undefined;
-  if (keptUp && run.ms < run.total.to)
+  if (keptUp && run.ms < run.total.to) {
     return {
       kind: "unknown",
       summary: `The run was stopped early. Until then it kept up with the target rate, while ${headroomOf(evidence)}.`,
       advice: "Run the whole test.",
     };
-  if (keptUp)
+  }
+  if (keptUp) {
     return {
       kind: "none",
       summary: `Nothing limited the run: it kept up with the target rate, while ${headroomOf(evidence)}.`,
       advice: "To find the peak, raise --rate.",
     };
+  }
   const refused = failure && causeOfFailure(failure.code, failure.text);
-  if (refused !== undefined && (slow.length === 0 || (failure?.share ?? 0) >= MAINLY_FAILED_SHARE))
+  if (refused !== undefined && (slow.length === 0 || (failure?.share ?? 0) >= MAINLY_FAILED_SHARE)) {
     return refused;
+  }
   return (
     restart(resources) ??
     busyThread(evidence) ??

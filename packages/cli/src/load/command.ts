@@ -33,7 +33,8 @@ import {
 import { CLEAN_UP_MS } from "./workload.ts";
 import { describeFailure } from "./workload-file.ts";
 
-const [PROGRESS_MS, MS_PER_SECOND] = [1_000, 1_000];
+const PROGRESS_MS = 1_000;
+const MS_PER_SECOND = 1_000;
 
 const FLAGS: readonly Flag[] = [
   [
@@ -63,8 +64,9 @@ const FLAGS: readonly Flag[] = [
 
 /** An earlier report is replaced. The extension keeps a mistake from replacing a key or the workload file. */
 function writeReport(path: string, html: string, flag: "a" | "w"): void {
-  if (!path.endsWith(".html"))
+  if (!path.endsWith(".html")) {
     throw usageError(`--html ${path} does not end in .html`, "Use --html report.html.");
+  }
   try {
     writeFileSync(path, html, { flag });
   } catch (cause) {
@@ -95,10 +97,11 @@ function shapeOf(workload: WorkloadPlan, seed: number): string {
 /** Returns how many records of the setup remain. */
 async function cleanUp({ io }: Session, workload: WorkloadPlan): Promise<number> {
   // A failed teardown must not hide the result of the test.
-  if (workload.kind === "custom")
+  if (workload.kind === "custom") {
     await tearDownCustom(workload, io.interrupted).catch((error: Error) =>
       io.err(`Warning: ${error.message}\n`),
     );
+  }
   if (workload.kind === "series") return await closeLine(workload);
   return workload.kind === "manufacturing" ? await retireRecords(workload) : 0;
 }
@@ -209,10 +212,11 @@ export function addLoadCommand(
           ? undefined
           : { name: file, text: isWorkloadCode(file) ? "" : await readText(io, file) };
       const settings = readSettings(source, flags, session.apis.length);
-      if (settings.workload.kind === "custom")
+      if (settings.workload.kind === "custom") {
         io.superviseUserCode?.((error) =>
           io.err(`The workload failed outside a step: ${describeFailure(error)}. Await every promise.\n`),
         );
+      }
       if (flags.html !== undefined) checkReportPath(flags.html);
       const urls = session.apis.map((it) => it.url);
       const sources = metricsSources(settings.metrics, urls, io.env["TOUCHMARK_METRICS_AUTHORIZATION"]);

@@ -125,7 +125,8 @@ async function withTimeout<T>(work: Promise<T>, ms: number, signal: AbortSignal)
 
 export async function startCustom(plan: CustomPlan, stopped: AbortSignal): Promise<Workload> {
   const definition = await importWorkload(plan.path);
-  const [signal, { timeoutMs }] = [afterCleanUpTime(stopped), plan.nodes];
+  const signal = afterCleanUpTime(stopped);
+  const { timeoutMs } = plan.nodes;
   setMaxListeners(0, signal);
   const workload = await inHook("start", signal, async () => {
     const started = await definition.start(contextOf(plan, signal), plan.data);
@@ -135,8 +136,9 @@ export async function startCustom(plan: CustomPlan, stopped: AbortSignal): Promi
   const actions = new Set<string>();
   const request: Workload["request"] = (seq, random) => {
     const sent = workload.request(seq, random);
-    if (typeof sent?.action !== "string" || !(sent.result instanceof Promise))
+    if (typeof sent?.action !== "string" || !(sent.result instanceof Promise)) {
       throw new TypeError("request() must return the result of step(), and must not be async");
+    }
     const hasTooMany = actions.add(sent.action).size > ACTIONS_MAX;
     const result = withTimeout(sent.result, STEP_TIMEOUT_FACTOR * timeoutMs, signal).finally(() => {
       if (hasTooMany) throw new Error(`its steps have more than ${ACTIONS_MAX} different names`);

@@ -96,7 +96,8 @@ async function prepareChild(
   });
   ended.addEventListener("abort", () => child.kill("SIGKILL"));
   const send = (message: ParentMessage) => child.connected && child.send(message);
-  const [ready, done] = [Promise.withResolvers<void>(), Promise.withResolvers<GeneratorResult | undefined>()];
+  const ready = Promise.withResolvers<void>();
+  const done = Promise.withResolvers<GeneratorResult | undefined>();
   const fail = (text: string) => {
     if (!ended.aborted) listener.onFailure(text);
     ready.resolve();
@@ -133,7 +134,8 @@ export async function generate(
   resources: Resources,
 ): Promise<{ readonly openOrders: number; readonly errors: readonly string[] }> {
   const { stages, intervalMs } = measurements;
-  const [failed, ended] = [new AbortController(), new AbortController()];
+  const failed = new AbortController();
+  const ended = new AbortController();
   const stopped = AbortSignal.any([interrupted, failed.signal]);
   const prepared = resources.generators.map((history, index, { length: count }) => {
     const share = { index, count };

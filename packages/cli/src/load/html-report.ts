@@ -19,7 +19,8 @@ const PERCENTILES = [
   [90, 5],
   [99, 2],
 ] as const;
-const [TIME, LATENCY] = [{ label: "Time (s)" }, { label: "Latency (ms)", isLog: true }];
+const TIME = { label: "Time (s)" };
+const LATENCY = { label: "Latency (ms)", isLog: true };
 const STYLE = `
 .limit, .met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
 .limit { background: #e3f2fd; border-color: #0072b2 }
@@ -82,10 +83,11 @@ function plotsOf(run: Measurements): readonly string[] {
 
 /** The x axis is the target rate. The achieved rate stalls or falls under overload, and the line would cross itself. */
 function curvesOf(run: Measurements): readonly string[] {
-  if (run.stagePeriods.length < 2)
+  if (run.stagePeriods.length < 2) {
     return [
       "<p>To plot the results by load, run several stages or a ramp, such as <code>--rate 10..200</code>.</p>",
     ];
+  }
   const targetOf = (period: Period) => period.target ?? 0;
   const periods = run.stagePeriods.toSorted((a, b) => targetOf(a) - targetOf(b));
   const rates = (of: (period: Period) => number) => periods.map((it) => ({ x: targetOf(it), y: of(it) }));
@@ -159,8 +161,9 @@ export function htmlReport(
     [...codes].map(([code, count]) => [action, code, count, meaningOf(code) ?? ""]),
   );
   const unsent = run.results.get(NOT_SENT);
-  if (unsent !== undefined)
+  if (unsent !== undefined) {
     failures.push(["any", NOT_SENT, unsent, "Still waiting shortly after the run ended"]);
+  }
   const times = timeRows(run).map(({ time, p50, p90, p99, max }) => [time, p50, p90, p99, max]);
   const nodeStages = usageRows(run, resources.nodes).flatMap(({ name, stageMs }) =>
     stageMs === undefined ? [] : [[name, ...NODE_STAGES.map((it) => stageMs[it] ?? "-")]],

@@ -77,12 +77,15 @@ export async function sendOnSchedule(
   stopped: AbortSignal = new AbortController().signal,
   limit?: ConcurrencyLimit,
 ): Promise<Counts> {
-  const [startedAt, ms] = [performance.now(), durationOf(stages)];
+  const startedAt = performance.now();
+  const ms = durationOf(stages);
   const until = startedAt + ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
   const inFlight = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   let onSlotFree: () => void = () => undefined;
-  let [delayed, unsent, blockedUntil] = [0, 0, 0];
+  let delayed = 0;
+  let unsent = 0;
+  let blockedUntil = 0;
   for (let seq = share.index; errors.length === 0; seq += share.count) {
     const due = dueTimeOf(stages, seq);
     if (due === undefined) break;
@@ -149,7 +152,8 @@ export async function runLoad(
   record: (sample: Sample) => void,
   stopped: AbortSignal = new AbortController().signal,
 ): Promise<RunSummary> {
-  const [startedAt, cpuBefore] = [performance.now(), process.cpuUsage()];
+  const startedAt = performance.now();
+  const cpuBefore = process.cpuUsage();
   const { concurrency, stepMs, onError, share = WHOLE } = plan;
   const limit = stepMs === undefined ? undefined : new ConcurrencyLimit(concurrency, stepMs, share.count);
   const measure = async (seq: number, dueAt: number): Promise<number> => {
@@ -186,7 +190,8 @@ export function resultOfError(error: unknown): { readonly code: RequestResult; r
     return { code: error.code, retryMs: error.isRetryable ? retryMs : 0 };
   }
   if (error instanceof ClientError) return { code: error.code, retryMs: DEFAULT_RETRY_MS };
-  if (error instanceof TransactionError || error instanceof InputError)
+  if (error instanceof TransactionError || error instanceof InputError) {
     return { code: error.code, retryMs: 0 };
+  }
   throw error;
 }

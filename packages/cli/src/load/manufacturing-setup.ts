@@ -103,7 +103,8 @@ const MACHINES_PER_MAKER = 2;
 const CALIBRATION = Duration.of(8n * DAY);
 /** A design's claim must be more than a second old. */
 const CLAIM_AGE_MS = 1_200;
-const [SEED_BYTES, NAME_BYTES] = [32, 8];
+const SEED_BYTES = 32;
+const NAME_BYTES = 8;
 
 export function randomDigest(): Digest {
   return toDigest(crypto.getRandomValues(new Uint8Array(SEED_BYTES)));
@@ -167,11 +168,9 @@ export class ManufacturingSetup {
   }
 
   private async addInstruments(): Promise<readonly Machine[]> {
-    const [body, auditor, until] = [
-      this.first("standards-body"),
-      this.first("auditor"),
-      fromNow(CALIBRATION),
-    ];
+    const body = this.first("standards-body");
+    const auditor = this.first("auditor");
+    const until = fromNow(CALIBRATION);
     const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
     const standard = createdId("stnd", await this.send(body, op("standard.publish", edition)));
     this.retirements.push({ by: body, operation: op("standard.withdraw", { standard }) });

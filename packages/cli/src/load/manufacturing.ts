@@ -98,16 +98,19 @@ export class Manufacturing implements Workload {
     const result = this.attempt(order, step, this.signal).then(({ code, isRefused }) => {
       // A read that is repeated at once would take the turns of the transactions while it is rate limited.
       if (code !== "ok" && !("by" in step)) advance(order);
-      if (isRefused && "by" in step) this.refused += Number(hasEscrow(order));
-      else if (order.step !== undefined)
+      if (isRefused && "by" in step) {
+        this.refused += Number(hasEscrow(order));
+      } else if (order.step !== undefined) {
         this.ready.splice(this.ready.findLastIndex((it) => it.startedAt < order.startedAt) + 1, 0, order);
+      }
       return code;
     });
     return { action: step.action, isRead: !("by" in step), result };
   }
 
   async finish(): Promise<number> {
-    const [unsettled, signal] = [this.ready.splice(0).filter(hasEscrow), afterCleanUpTime(this.signal)];
+    const unsettled = this.ready.splice(0).filter(hasEscrow);
+    const signal = afterCleanUpTime(this.signal);
     await Promise.all(unsettled.map((order) => this.complete(order, signal, "passport")));
     return this.refused + unsettled.filter(hasEscrow).length;
   }
@@ -124,7 +127,8 @@ export class Manufacturing implements Workload {
 
   /** Takes the order's steps in sequence, up to the first with the action `until`. Returns the last result. */
   private async complete(order: OpenOrder, signal: AbortSignal, until?: string): Promise<RequestResult> {
-    let [code, progressAt] = ["ok", performance.now()];
+    let code = "ok";
+    let progressAt = performance.now();
     while (order.step !== undefined && order.step.action !== until) {
       const attempt = await this.attempt(order, order.step, signal);
       code = attempt.code;

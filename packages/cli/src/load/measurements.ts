@@ -130,16 +130,18 @@ export class Measurements {
     const { action, code, dueAt, endedAt } = sample;
     increment(this.results, code);
     increment(this.counts, action);
-    if (code !== "ok")
+    if (code !== "ok") {
       increment(
         this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
         code,
       );
-    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.ms)
+    } else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.ms) {
       increment(this.steadySuccesses, action);
+    }
     const ms = latencyOf(sample);
-    if (ms !== undefined)
+    if (ms !== undefined) {
       (this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits))).add(ms);
+    }
     for (const period of [this.total, this.recent]) {
       period.count(sample);
       period.time(sample);

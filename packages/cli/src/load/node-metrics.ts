@@ -41,15 +41,17 @@ export function metricsSources(
 ): readonly MetricsSource[] {
   if (named === undefined) return apis.map(defaultSource);
   if (named.join() === "none") return [];
-  if (named.length > SOURCES_MAX)
+  if (named.length > SOURCES_MAX) {
     throw usageError(`more than ${SOURCES_MAX} metrics URLs given`, "Name fewer nodes.");
+  }
   return named.map((text, at) => {
     const url = URL.parse(text);
-    if (url === null || !/^https?:$/.test(url.protocol) || url.username + url.password !== "")
+    if (url === null || !/^https?:$/.test(url.protocol) || url.username + url.password !== "") {
       throw usageError(
         `metrics URL ${at + 1} must start with http:// or https://, and have no credentials`,
         "Use a URL such as http://10.0.0.1:7703/metrics. Set TOUCHMARK_METRICS_AUTHORIZATION for a proxy that needs credentials.",
       );
+    }
     if (url.pathname === "/") url.pathname = "/metrics";
     return { url: url.href, authorization };
   });

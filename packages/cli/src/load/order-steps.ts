@@ -68,12 +68,14 @@ interface OrderParties {
   readonly instrument: Machine;
 }
 
-const [NOTHING, UNIT_PRICE] = [Amount.of(0), Amount.of(1)];
+const NOTHING = Amount.of(0);
+const UNIT_PRICE = Amount.of(1);
 const NOW = Duration.of(0n);
 /** The only review window that every network allows, whatever its `windowMin` and `windowMax`. */
 const REVIEW_WINDOW = Duration.of(7n * DAY);
 const UID_BYTES = 12;
-const [BASIC_STEPS, SEAL_STEPS] = [12, 3];
+const BASIC_STEPS = 12;
+const SEAL_STEPS = 3;
 
 export function transactionsPerOrder({ telemetry, seals }: OrderShape): number {
   return BASIC_STEPS + telemetry + (seals === "none" ? 0 : SEAL_STEPS);
@@ -128,12 +130,13 @@ function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, 
   ]);
   const job = createdId("job", opened);
   yield step("job.start", machineKey, () => [op("job.start", { job, content: plan.contentDigest })]);
-  for (let report = 1; report <= telemetry; report++)
+  for (let report = 1; report <= telemetry; report++) {
     yield step("telemetry", machineKey, () => {
       const digests = { paramsDigest: randomDigest(), telemetryRoot: randomDigest() };
       const at = fromNow(NOW);
       return [op("job.step", { job, step: `step-${report}`, ...digests, from: at, to: at })];
     });
+  }
   const units = Array.from({ length: quantity }, () => ({
     serial: randomName(),
     fingerprints: [],
@@ -150,7 +153,8 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
   const { sealIssuer, fabricator } = parties;
   const { seals: algorithm } = plan.order;
   if (algorithm === "none" || sealIssuer === undefined) return;
-  const [{ chainId }, maker] = [plan.nodes, fabricator.owner];
+  const { chainId } = plan.nodes;
+  const maker = fabricator.owner;
   const items = units.map((unit) => ({ unit, chip: newChip(algorithm) }));
   const provisioned = yield step("seal.provision", sealIssuer, () =>
     Promise.all(items.map(({ chip }) => provisionSeal(chainId, chip, sealIssuer.id))),

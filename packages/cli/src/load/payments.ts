@@ -34,15 +34,17 @@ export function parseMix(text: string, source = "--mix"): readonly Action[] {
     const [, name, weight = "1"] = /^([a-z]+)(?:=(\d{1,4}))?$/.exec(part.trim()) ?? [];
     const action = ACTIONS.find((it) => it === name);
     const count = Number(weight);
-    if (action === undefined || count > WEIGHT_MAX)
+    if (action === undefined || count > WEIGHT_MAX) {
       throw usageError(
         `${source}: invalid entry ${part}`,
         `Use ${ACTIONS.join(", ")} with weights up to ${WEIGHT_MAX}, such as pay=8,read=2.`,
       );
+    }
     return Array.from({ length: count }, (_, i) => ({ action, at: (i + 0.5) / count }));
   });
-  if (turns.length === 0)
+  if (turns.length === 0) {
     throw usageError(`${source}: no action has a positive weight`, "For example: pay=8,read=2");
+  }
   return turns.toSorted((a, b) => a.at - b.at).map((it) => it.action);
 }
 
@@ -101,7 +103,7 @@ export class Payments implements Workload {
         }),
       );
       const failed = results.find(({ result }) => result !== "ok");
-      if (failed !== undefined)
+      if (failed !== undefined) {
         throw new CliError(
           failed.result,
           EXIT.refused,
@@ -109,6 +111,7 @@ export class Payments implements Workload {
           quotaAdviceOf(failed.result) ??
             "Each key needs a balance in the currency. Choose keys with --as alice,bob.",
         );
+      }
     }
   }
 

@@ -50,12 +50,13 @@ async function findAccount(session: Session, name: string): Promise<Id<"acct"> |
 
 async function requireAccount(session: Session, name: string, source: string): Promise<Id<"acct">> {
   const known = session.keys.names();
-  if (!known.includes(name))
+  if (!known.includes(name)) {
     throw notFoundError(
       `${source}: there is no key ${name}${didYouMean(name, known)}`,
       LIST_KEYS,
       "KEY_FILE_MISSING",
     );
+  }
   const id = await findAccount(session, name);
   if (id !== undefined) return id;
   throw usageError(`${source}: key ${name} has no account on this network`, LIST_KEYS);
@@ -87,8 +88,9 @@ async function partiesOf(
   for (const name of names) {
     const id = await requireAccount(session, name, source);
     const obstacle = await obstacleOf(session, id);
-    if (obstacle !== undefined)
+    if (obstacle !== undefined) {
       throw usageError(`${source}: cannot use key ${name}: ${obstacle}`, "Choose another key.");
+    }
     if (role !== undefined) await requireRole(session, id, role, name, source);
     parties.push({ name, id, key: await session.keys.read(name) });
   }
@@ -123,11 +125,12 @@ async function fundedParties(session: Session, nodes: Nodes, currency: string): 
 async function preparePayments(session: Session, nodes: Nodes, { keys, ...settings }: PaymentsSettings) {
   const all = await (keys ? partiesOf(session, keys) : fundedParties(session, nodes, settings.currency));
   const parties = [...new Map(all.map((it) => [bytesToHex(it.id), it])).values()];
-  if (parties.length < 2)
+  if (parties.length < 2) {
     throw usageError(
       `a load test needs at least two keys with a balance in ${settings.currency}`,
       "Fund two accounts, or choose other keys with --as alice,bob.",
     );
+  }
   return { ...settings, nodes, parties };
 }
 
@@ -149,8 +152,9 @@ async function minArbiterFee(session: Session): Promise<Amount> {
 async function requireCurrency({ api }: Session, code: string): Promise<void> {
   const { items, next } = await api.list(currencies);
   const codes = items.map((it) => it.id);
-  if (next === undefined && !codes.some((it) => it === code))
+  if (next === undefined && !codes.some((it) => it === code)) {
     throw notFoundError(`the network has no currency ${code}`, `Choose one of: ${codes.join(", ")}.`);
+  }
 }
 
 async function prepareManufacturing(session: Session, nodes: Nodes, settings: ManufacturingSettings) {
@@ -204,15 +208,17 @@ async function prepareSeries(
  * that is down.
  */
 export async function checkNodes(session: Session): Promise<readonly string[]> {
-  const [expected, versions] = [await session.chainId(), new Set<string>()];
+  const expected = await session.chainId();
+  const versions = new Set<string>();
   for (const api of session.apis) {
     const { chainId, version } = await api.status({ signal: session.io.interrupted });
     versions.add(version);
-    if (chainId !== expected)
+    if (chainId !== expected) {
       throw usageError(
         `${api.url} is on the chain ${chainId}, expected ${expected}`,
         "Choose the nodes of one network.",
       );
+    }
   }
   return [...versions];
 }

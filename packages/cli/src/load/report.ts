@@ -72,7 +72,8 @@ export function stageRows(run: Measurements) {
     const { count, p50, p90, p99 } = summarise(latencies);
     const seconds = [from, Math.min(to, run.ms)].map((it) => rounded(it / MS_PER_SECOND)).join("-");
     const rate = rounded(run.perSecond(period, succeeded));
-    const [queueP99, networkP99] = [summarise(period.queueTimes).p99, summarise(period.networkTimes).p99];
+    const queueP99 = summarise(period.queueTimes).p99;
+    const networkP99 = summarise(period.networkTimes).p99;
     return {
       seconds,
       target: target && rounded(target),
@@ -135,8 +136,10 @@ export function printReport(
   { resources, limitedBy, missed, warnings }: Findings,
   identity: RunIdentity,
 ): void {
-  const [results, stages] = [[...run.results].sort(([, a], [, b]) => b - a), stageRows(run)];
-  const [nodes, generators] = [usageRows(run, resources.nodes), usageRows(run, resources.generators)];
+  const results = [...run.results].sort(([, a], [, b]) => b - a);
+  const stages = stageRows(run);
+  const nodes = usageRows(run, resources.nodes);
+  const generators = usageRows(run, resources.generators);
   if (isJson) {
     const latencies = Object.fromEntries(
       [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
@@ -183,8 +186,9 @@ export function printReport(
   );
   out.note("Times are in milliseconds, and CPU use is in percent of one core.", "");
   out.note(...results.map(([code, count]) => `${code}: ${count}  ${meaningOf(code) ?? ""}`.trimEnd()));
-  for (const kind of ["transactions", "reads"] as const)
+  for (const kind of ["transactions", "reads"] as const) {
     if (run.total[kind].count > 0) out.note(`Latency of ${kind}:`, ...run.total[kind].render());
+  }
   out.unproven();
   out.note(...warnings.map((it) => `Warning: ${it}`), ...missed.map((it) => `MISSED: ${it}`));
   out.note("", limitedBy.summary, limitedBy.advice);

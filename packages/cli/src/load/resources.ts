@@ -3,8 +3,12 @@ import { cpus } from "node:os";
 import { systemTimer } from "@touchmark/client";
 import { type MetricsSource, type MetricValues, NODE_STAGES, readMetrics } from "./node-metrics.ts";
 
-const [MS_PER_SECOND, MICROSECONDS_PER_SECOND, BYTES_PER_MB] = [1e3, 1e6, 1e6];
-const [CPU, MEMORY, CORES] = ["cpu_seconds_total", "resident_memory_bytes", "cpu_cores"];
+const MS_PER_SECOND = 1e3;
+const MICROSECONDS_PER_SECOND = 1e6;
+const BYTES_PER_MB = 1e6;
+const CPU = "cpu_seconds_total";
+const MEMORY = "resident_memory_bytes";
+const CORES = "cpu_cores";
 const THREAD = /^thread_busy_seconds_total\{kind="(\w+)"\}$/;
 const KEPT = /^(?:cpu_|resident_|thread_|stage_seconds_(?:sum|count)|api_throttled_|transactions_total)/;
 const LOOPBACK = /^https?:\/\/(?:127(?:\.\d+){3}|localhost|\[::1\])[:/]/;
@@ -59,9 +63,11 @@ export class History {
     this.last = { at, values: after };
     if (last === undefined) return;
     // A restart resets the counters, so the interval around it is left out.
-    if ([CPU, "transactions_total"].some((it) => (after.get(it) ?? 0) < (last.values.get(it) ?? 0)))
+    if ([CPU, "transactions_total"].some((it) => (after.get(it) ?? 0) < (last.values.get(it) ?? 0))) {
       this.restarts++;
-    else this.intervals.push({ from: last.at, to: at, before: last.values, after });
+    } else {
+      this.intervals.push({ from: last.at, to: at, before: last.values, after });
+    }
   }
 
   /** Undefined if the readings cover less than half of the window. */
@@ -69,7 +75,8 @@ export class History {
     const overlapOf = (it: Window) => Math.min(to, it.to) - Math.max(from, it.from);
     const parts = this.intervals.filter((it) => overlapOf(it) > 0);
     const sum = (of: (part: Interval) => number) => parts.reduce((total, it) => total + of(it), 0);
-    const [ms, latest] = [sum(overlapOf), parts.at(-1)?.after];
+    const ms = sum(overlapOf);
+    const latest = parts.at(-1)?.after;
     if (latest === undefined || ms < (to - from) / 2) return undefined;
     const increase = (name: string) =>
       sum(

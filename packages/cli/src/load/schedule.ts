@@ -37,7 +37,8 @@ export function requestCountOf(stages: readonly Stage[]): number {
 
 /** When request number `seq` is due. Undefined after the last request. */
 export function dueTimeOf(stages: readonly Stage[], seq: number): number | undefined {
-  let [start, count] = [0, seq];
+  let start = 0;
+  let count = seq;
   for (const stage of stages) {
     if (stage.rates !== undefined && count < countOf(stage)) {
       const { from, to } = stage.rates;

@@ -87,8 +87,13 @@ export const CONCURRENCY_AT_RATE = 500;
 export const DEFAULT_SECONDS = 30;
 /** The share of a test that one order may take. About this share of the orders is still open at the end. */
 const ORDER_TIME_SHARE = 0.15;
-const [RATE_MAX, CONCURRENCY_MAX, PROCESSES_MAX, STAGES_MAX, STEPS_MAX] = [100_000, 10_000, 64, 100, 1_000];
-const [DURATION_MAX, LATENCY_MAX] = [Duration.of(7n * DAY), Duration.of(10n * MINUTE)];
+const RATE_MAX = 100_000;
+const CONCURRENCY_MAX = 10_000;
+const PROCESSES_MAX = 64;
+const STAGES_MAX = 100;
+const STEPS_MAX = 1_000;
+const DURATION_MAX = Duration.of(7n * DAY);
+const LATENCY_MAX = Duration.of(10n * MINUTE);
 const DEFAULT_BATCH = { pieces: 10_000, perPallet: 1_000 };
 const MS_PER_SECOND = 1_000;
 const PERCENTAGE = "a percentage from 0 to 100, such as 0.1";
@@ -111,7 +116,8 @@ function keyNamesOf(section: ConfigSection, key: string): KeyNames | undefined {
 }
 
 function readManufacturing(file: ConfigSection, currency: string): ManufacturingSettings {
-  const [section, keys] = [file.section("order"), file.section("keys")];
+  const section = file.section("order");
+  const keys = file.section("keys");
   const order = {
     units: section.integer("units", 1, OPS_MAX) ?? DEFAULT_ORDER.units,
     telemetry: section.integer("telemetry", 0, STEPS_MAX) ?? DEFAULT_ORDER.telemetry,
@@ -143,7 +149,8 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
 }
 
 function readSeries(file: ConfigSection, currency: string): SeriesSettings {
-  const [batch, keys] = [file.section("batch"), file.section("keys")];
+  const batch = file.section("batch");
+  const keys = file.section("keys");
   const company = (name: keyof Companies) => ({
     names: [keys.text(name) ?? keys.missing(name, `Add "${name}: KEY" under keys.`)],
     source: keys.sourceOf(name),
@@ -165,7 +172,9 @@ function stepCountOf(workload: ManufacturingSettings | SeriesSettings): number {
 }
 
 function readPayments(file: ConfigSection, currency: string, flags: LoadFlags): PaymentsSettings {
-  const [keys, mix, ops] = [keyNamesOf(file, "keys"), file.text("mix"), file.integer("ops", 1, OPS_MAX)];
+  const keys = keyNamesOf(file, "keys");
+  const mix = file.text("mix");
+  const ops = file.integer("ops", 1, OPS_MAX);
   return {
     kind: "payments",
     currency,
@@ -200,17 +209,19 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | unde
   const written = file.parsed("currency", "a currency code in capitals, such as EUR", (it) =>
     it === it.toUpperCase() ? it : undefined,
   );
-  if (!hasFile && flags.currency === undefined)
+  if (!hasFile && flags.currency === undefined) {
     throw usageError(
       "a load test needs a workload file or --currency",
       "Run `touchmark node load FILE` for manufacturing orders, or `touchmark node load --currency EUR` for payments.",
     );
+  }
   const currency =
     flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');
   if (kind === "payments") return readPayments(file, currency, flags);
   const misplaced = (["as", "mix", "ops"] as const).find((it) => flags[it] !== undefined);
-  if (misplaced === undefined)
+  if (misplaced === undefined) {
     return kind === "series" ? readSeries(file, currency) : readManufacturing(file, currency);
+  }
   throw usageError(
     `--${misplaced} applies only to the payments workload`,
     "Edit keys and order in the file.",
@@ -219,13 +230,16 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | unde
 
 function readStages(file: ConfigSection): readonly Stage[] {
   const sections = file.sections("stages");
-  if (sections.length > STAGES_MAX)
+  if (sections.length > STAGES_MAX) {
     file.fail("stages", `expected at most ${STAGES_MAX} stages`, STAGE_ADVICE);
+  }
   let previous = 0;
   return sections.map((stage) => {
-    const [rate, rampTo] = [stage.integer("rate", 0, RATE_MAX), stage.integer("ramp-to", 0, RATE_MAX)];
-    if (rate !== undefined && rampTo !== undefined)
+    const rate = stage.integer("rate", 0, RATE_MAX);
+    const rampTo = stage.integer("ramp-to", 0, RATE_MAX);
+    if (rate !== undefined && rampTo !== undefined) {
       stage.fail("ramp-to", "a stage has either rate or ramp-to", STAGE_ADVICE);
+    }
     const duration =
       stage.duration("duration", SECOND, DURATION_MAX) ?? stage.missing("duration", STAGE_ADVICE);
     if (rate === undefined && rampTo === undefined) stage.rejectUnknownKeys();
@@ -240,39 +254,45 @@ function stagesOf(written: readonly Stage[], { rate, seconds }: LoadFlags): read
   const given =
     seconds && MS_PER_SECOND * parseInteger("--seconds", seconds, 1, Number(DURATION_MAX / SECOND));
   const ms = given || MS_PER_SECOND * DEFAULT_SECONDS;
-  if (rate === undefined)
+  if (rate === undefined) {
     return written.length === 0
       ? [{ ms, rates: undefined }]
       : written.map((it) => ({ ...it, ms: given || it.ms }));
+  }
   return rate.split(",").map((text) => {
     const [, from, to] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
-    if (from === undefined || to === undefined)
+    if (from === undefined || to === undefined) {
       return steadyStage(parseInteger("--rate", text, 1, RATE_MAX), ms);
+    }
     const parse = (end: string) => parseInteger("--rate", end, 0, RATE_MAX);
     return { ms, rates: { from: parse(from), to: parse(to) } };
   });
 }
 
 function checkStages(stages: readonly Stage[]): void {
-  if (stages.every((it) => it.rates !== undefined) && requestCountOf(stages) === 0)
+  if (stages.every((it) => it.rates !== undefined) && requestCountOf(stages) === 0) {
     throw usageError("every stage has a rate of 0", "Give a stage a rate above 0.");
-  if (durationOf(stages) > toMs(DURATION_MAX))
+  }
+  if (durationOf(stages) > toMs(DURATION_MAX)) {
     throw usageError(`the stages last longer than ${DURATION_MAX / DAY} days`, "Shorten the stages.");
+  }
 }
 
 function readTargets(section: ConfigSection, flags: LoadFlags): Targets {
   const latency = (name: "p50" | "p99") => {
-    const [written, flag] = [section.duration(name, MILLISECOND, LATENCY_MAX), flags[name]];
+    const written = section.duration(name, MILLISECOND, LATENCY_MAX);
+    const flag = flags[name];
     const limit = flag === undefined ? written : parseDuration(`--${name}`, flag, MILLISECOND, LATENCY_MAX);
     return limit === undefined ? Number.POSITIVE_INFINITY : toMs(limit);
   };
   const failed = section.parsed("failed", PERCENTAGE, toPercent) ?? 1;
   const failedPercent = flags.failed === undefined ? failed : toPercent(flags.failed);
-  if (failedPercent === undefined)
+  if (failedPercent === undefined) {
     throw usageError(
       `--failed must be ${PERCENTAGE}, got ${JSON.stringify(flags.failed)}`,
       "Leave out the % sign.",
     );
+  }
   return { p50: latency("p50"), p99: latency("p99"), failedPercent };
 }
 
@@ -283,7 +303,8 @@ export function readSettings(
 ): Settings {
   const file = ConfigSection.parse(source?.name ?? "", source?.text ?? "", ADVICE);
   const integer = (name: "concurrency" | "processes" | "seed", max: number) => {
-    const [written, flag] = [file.integer(name, 1, max), flags[name]];
+    const written = file.integer(name, 1, max);
+    const flag = flags[name];
     return flag === undefined ? written : parseInteger(`--${name}`, flag, 1, max);
   };
   const workload = readWorkload(file, flags, source?.name);

@@ -85,8 +85,9 @@ export function flows(start: (random: Prng) => Flow["steps"]): Workload {
     if (flow.sent++ > FLOW_STEPS_MAX) throw new Error(`a flow must end within ${FLOW_STEPS_MAX} steps`);
     const next = flow.steps.next();
     if (next.done === true) return undefined;
-    if (!(next.value?.result instanceof Promise))
+    if (!(next.value?.result instanceof Promise)) {
       throw new TypeError("a flow must be a function* that yields the results of step()");
+    }
     const end = (isOk: boolean) => {
       if (isOk) ready.push(flow);
       else if (flow.sent > 1) abandoned++;
@@ -112,12 +113,14 @@ export function flows(start: (random: Prng) => Flow["steps"]): Workload {
   return {
     request,
     async preflight(random) {
-      for (let next: Request | undefined = request(0, random); next !== undefined; next = resume())
+      for (let next: Request | undefined = request(0, random); next !== undefined; next = resume()) {
         await requireSuccess(next);
+      }
     },
     async finish() {
-      while (ready.length > 0)
+      while (ready.length > 0) {
         await Promise.allSettled(ready.splice(0).map(async (it) => await advance(it)?.result));
+      }
       return abandoned;
     },
   };

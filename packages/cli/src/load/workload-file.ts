@@ -47,12 +47,14 @@ async function linkSdk(): Promise<void> {
   for (const [name, load] of Object.entries(SDK)) urls.set(SCOPE + name, await urlOfCopy(name, await load()));
   registerHooks({
     resolve(specifier, context, next) {
-      if (!userFiles.has(specifier) && !userFiles.has(context.parentURL ?? ""))
+      if (!userFiles.has(specifier) && !userFiles.has(context.parentURL ?? "")) {
         return next(specifier, context);
+      }
       const url = urls.get(specifier);
       if (url !== undefined) return { url, shortCircuit: true };
-      if (specifier.startsWith(SCOPE))
+      if (specifier.startsWith(SCOPE)) {
         throw new Error(`a workload cannot import ${specifier}${didYouMean(specifier, [...urls.keys()])}`);
+      }
       const resolved = next(specifier, context);
       if (resolved.url.startsWith("file:")) userFiles.add(resolved.url);
       // The nearest package.json may declare CommonJS, as that of `npm init` does.
@@ -87,20 +89,25 @@ export async function inWorkload<T>(phase: string, run: () => T | Promise<T>): P
 
 function checkDefinition(value: unknown): asserts value is WorkloadDefinition {
   const { keys, setup, start, teardown, ...others } = Object(value);
-  if (typeof start !== "function")
+  if (typeof start !== "function") {
     throw new Error("its default export must be defineWorkload({ keys, start })");
-  if (!Array.isArray(keys) || keys.length === 0 || keys.some((it) => typeof it !== "string"))
+  }
+  if (!Array.isArray(keys) || keys.length === 0 || keys.some((it) => typeof it !== "string")) {
     throw new Error("keys must list at least one key name");
-  if ([setup, teardown].some((it) => it !== undefined && typeof it !== "function"))
+  }
+  if ([setup, teardown].some((it) => it !== undefined && typeof it !== "function")) {
     throw new Error("setup and teardown must be functions");
+  }
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(`unknown field ${unknown}, expected keys, setup, start or teardown`);
+  }
 }
 
 export async function importWorkload(path: string): Promise<WorkloadDefinition> {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
     throw usageError(`there is no workload file ${path}`, "Check the path.");
+  }
   linking ??= linkSdk();
   await linking;
   const url = pathToFileURL(path).href;

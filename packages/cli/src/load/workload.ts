@@ -47,8 +47,9 @@ export function taskOptionsOf(
   party: Party,
   signal: AbortSignal,
 ): TaskClientOptions {
-  if (trusted === undefined)
+  if (trusted === undefined) {
     throw usageError("this workload needs the network's genesis", "Name its file with --trust.");
+  }
   return {
     apis: apisOf(nodes, party),
     key: nativeSigner(party.key),

@@ -38,7 +38,8 @@ export async function checkNode(
   home: string,
   interrupted: AbortSignal,
 ): Promise<readonly CheckResult[]> {
-  let [json, errors] = ["", ""];
+  let json = "";
+  let errors = "";
   const out = (text: string) => {
     json += text;
   };

@@ -35,7 +35,8 @@ const NANOS_PER_SECOND = 1e9;
 const KEY_DIGITS = 8;
 /** `--json` has all that the node remembers. */
 const VIEW_CHANGES_SHOWN = 3;
-const [LABEL_WIDTH, VALUE_WIDTH] = [12, 32];
+const LABEL_WIDTH = 12;
+const VALUE_WIDTH = 32;
 const BARS = "▁▂▃▄▅▆▇█";
 /** Offsets from this size affect timestamps (S-7). */
 const CLOCK_WARNING_MS = 50;
@@ -181,10 +182,11 @@ function validatorLine(validator: OverviewValidator, overview: Overview): Line {
 function warningLines({ reading, checks }: TopState): readonly Line[] {
   const { halted, stalled, clockFault } = reading?.overview.status ?? {};
   // The doctor reports these as well.
-  if (checks === undefined)
+  if (checks === undefined) {
     return [halted && `Halted: ${halted}`, stalled && `Stalled: ${stalled}`, clockFault].flatMap(
       (it): Line[] => (it ? [[[it, "red"]]] : []),
     );
+  }
   return (["critical", "warning", "unknown"] as const).flatMap((severity) =>
     [
       ...Map.groupBy(

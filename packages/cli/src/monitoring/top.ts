@@ -15,7 +15,8 @@ import { type Source, sourceOf } from "./top-source.ts";
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const PRINTED_COLUMNS = 104;
 /** The doctor starts a process and makes peers dial, so it runs again sooner only if something changed. */
-const [CHECK_GAP_MS, CHECK_AGE_MAX_MS] = [5_000, 60_000];
+const CHECK_GAP_MS = 5_000;
+const CHECK_AGE_MAX_MS = 60_000;
 /** A problem often ends without a change that the overview shows. */
 const PROBLEM_AGE_MAX_MS = 15_000;
 /** A response that is this late is shown as missing. */
@@ -25,12 +26,13 @@ const CONNECTING = "Connecting.";
 async function printOnce({ io, out, isJson }: Session, source: Source): Promise<void> {
   const reading = await source.read(io.interrupted);
   const checks = source.home === undefined ? undefined : await checkNode(io, source.home, io.interrupted);
-  if (isJson)
+  if (isJson) {
     return out.record({
       source: reading.source,
       ...objectOf(toJson(overviewResponse, reading.overview)),
       checks,
     });
+  }
   const canvas = {
     columns: PRINTED_COLUMNS,
     rows: undefined,
@@ -68,8 +70,9 @@ class Watch {
     const screen = openScreen({ resized: () => this.draw(), quit: () => this.quit.abort() });
     const painted = (style: Style, text: string) => paint(this.io, style, text);
     this.draw = () => {
-      if (!this.signal.aborted)
+      if (!this.signal.aborted) {
         screen.draw(frameOf(this.state, { columns: screen.columns, rows: screen.rows, paint: painted }));
+      }
     };
     try {
       this.draw();

@@ -167,8 +167,9 @@ function digestCommand(verb: string, kind: string, summary: string) {
     examples: [`node admin file ${verb} DIGEST --home net/node-0`],
     argument: "The SHA-256 of the stored bytes, in hex: `digest` in `touchmark file show`",
   }).onSession((session, digest: string) => {
-    if (!DIGEST.test(digest))
+    if (!DIGEST.test(digest)) {
       throw usageError(`Expected a digest of 64 hex digits, got ${digest}.`, DIGEST_ADVICE);
+    }
     return send(session, { kind, digest: digest.toLowerCase() }, FILE_ADVICE);
   });
 }

@@ -14,8 +14,9 @@ export const addCustodianCommands = command("node custodian rotate", {
   const home = session.channel === undefined ? session.home : session.nodeHome;
   const keyFile = join(home, "config", "validator_key.json");
   const path = encryptionKeyPathOf(keyFile);
-  if (!existsSync(join(home, "config", "config.toml")))
+  if (!existsSync(join(home, "config", "config.toml"))) {
     throw usageError(`${home} is not the home of a node`, "Pass the node's directory with --home.");
+  }
   const passphrase = await session.keys.custodianPassphrase(keyFile);
   const { publicKey } = await addEncryptionKey(path, newEncryptionKeyPair(), passphrase);
   out.record({ key: recipientToText(publicKey), file: path });

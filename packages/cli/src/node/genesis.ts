@@ -89,14 +89,16 @@ export const GENESIS_FLAGS: readonly Flag[] = [
 ];
 
 export async function draftPlanOf(session: Session, name: string, options: GenesisFlags): Promise<DraftPlan> {
-  if (isRejection(fromJson(chainName, name)))
+  if (isRejection(fromJson(chainName, name))) {
     throw usageError(
       `invalid chain name ${JSON.stringify(name)}`,
       "Use 3 to 32 lowercase letters, digits and hyphens. Start with a letter, and do not end with a hyphen.",
     );
+  }
   const time = options.time === undefined ? defaultGenesisTime() : timeFromText(options.time, Date.now());
-  if (time === undefined)
+  if (time === undefined) {
     throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
+  }
   const isFast = options.fastPeriods === true;
   return {
     name,
@@ -216,8 +218,9 @@ const addValidatorCommand = command("node genesis add-validator <file>", {
 async function signAndSave(session: Session, file: string, draft: GenesisDraft, signers: readonly KeyName[]) {
   const names = signers.filter((it) => it !== undefined);
   let signed = 0;
-  for (const name of names)
+  for (const name of names) {
     signed += draft.sign(await session.keys.validatorSigner(session.keys.path(name), name));
+  }
   if (signed === 0 && names.length > 0) {
     const advice = "Add an entry with `touchmark node genesis add-participant`.";
     throw notFoundError(`${file} has no entry for ${names.join(", ")}`, advice, "ENTRY_MISSING");

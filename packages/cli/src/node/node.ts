@@ -44,8 +44,9 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
       const words = commandPath(command).split(" ").slice(2);
       const flags = ["--home", nodeHome, ...(isJson ? ["--json"] : [])];
       const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();
-      if (passphraseFile !== undefined && name in FORWARDED_COMMANDS)
+      if (passphraseFile !== undefined && name in FORWARDED_COMMANDS) {
         flags.push("--passphrase-file", passphraseFile);
+      }
       const code = await runNodeBinary(io, [...words, ...flags, ...args]);
       // The other members' nodes do not know the new key.
       if (
@@ -54,15 +55,17 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
         channel !== undefined &&
         code === EXIT.ok &&
         !args.includes("--help")
-      )
+      ) {
         io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
+      }
       setExit(code);
     });
 }
 
 export function addNodeCommands(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
-  for (const [name, description] of Object.entries(FORWARDED_COMMANDS))
+  for (const [name, description] of Object.entries(FORWARDED_COMMANDS)) {
     forward(group(program, "node"), name, sessionOf, setExit).description(description);
+  }
 }
 
 /** N-45: adds `node audit order`. Unlike the other `audit` commands, it is not a ledger operation. */

@@ -19,8 +19,9 @@ export const addTestnetCommand = command("node testnet <directory> <hosts...>", 
   flags: [PORT_BASE_FLAG, DOMAINS_FLAG],
 }).onSession(async (session, path: string, hosts: readonly string[], flags: TestnetFlags) => {
   for (const host of hosts) checkHost(host, "host");
-  if (hosts.length > HOSTS_MAX || new Set(hosts).size < hosts.length)
+  if (hosts.length > HOSTS_MAX || new Set(hosts).size < hosts.length) {
     throw usageError("invalid list of hosts", `Name up to ${HOSTS_MAX} hosts, each once.`);
+  }
 
   // The devnet and its demos are large, and no other `node` command needs them.
   const { findDevnet, openTestnet } = await import("@touchmark/devnet");

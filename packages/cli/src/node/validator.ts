@@ -23,8 +23,9 @@ async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uin
   }
   const light = await session.light();
   const proven = light && (await light.read(validators, current.key)).value;
-  if (light !== undefined && (proven === undefined || !equalBytes(proven.participant, operator)))
+  if (light !== undefined && (proven === undefined || !equalBytes(proven.participant, operator))) {
     throw light.unproven(`validator ${bytesToHex(current.key)} does not belong to ${name}`);
+  }
   return current.key;
 }
 
@@ -67,8 +68,9 @@ export const addValidatorCommands = command("node validator replace [key-file]",
 }).onSession(async (session, given: string | undefined, options: SubmitFlags) => {
   const { channel } = session;
   const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
-  if (file === undefined)
+  if (file === undefined) {
     throw usageError("no key file given", "Pass the new node's config/validator_key.json.");
+  }
   // The key can belong to the service's user, and the home to the operator.
   const signer = await session.keys.validatorSigner(file);
   session.leaveRoot();

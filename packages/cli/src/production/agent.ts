@@ -71,11 +71,12 @@ async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<Tas
   for (const id of policy.simulate ? policy.machines : []) {
     const { key, serial } = await cli.client.require(machines, id);
     const signer = await cli.signerFor(key);
-    if (signer === undefined)
+    if (signer === undefined) {
       throw usageError(
         `the policy simulates production, but the key of ${serial} is not in your key store`,
         "Set `simulate: false` if the machine reports its own jobs.",
       );
+    }
     signers.push(signer);
   }
   return (key) => Promise.resolve(signers.find((it) => Buffer.compare(it.publicKey, key) === 0));
@@ -88,15 +89,17 @@ function print({ out }: Invocation, { kind, subject, message }: AgentEvent): voi
 
 async function runUntilIdle(agent: Agent): Promise<void> {
   await agent.runUntilIdle();
-  if (agent.hasAlerts)
+  if (agent.hasAlerts) {
     throw new CliError(
       "AGENT_ALERT",
       EXIT.network,
       "an item in your inbox needs your decision",
       "See the lines marked as alerts.",
     );
-  if (agent.hasFailures)
+  }
+  if (agent.hasFailures) {
     throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
+  }
 }
 
 export const addAgentCommands = command("production agent [policy]", {

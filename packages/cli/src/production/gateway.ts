@@ -45,8 +45,9 @@ function logOf({ out }: Session, source: string) {
 
 async function unlockMeterKeys(cli: Invocation, { inputs }: GatewayConfig) {
   const keys = new Map<string, AsyncSigner>();
-  for (const { unit, key } of inputs.flatMap((it) => it.meters))
+  for (const { unit, key } of inputs.flatMap((it) => it.meters)) {
     keys.set(idToText("unit", unit), await cli.signer(key));
+  }
   return keys;
 }
 
@@ -69,7 +70,8 @@ async function run(cli: Invocation, flags: GatewayFlags): Promise<void> {
   const { readGatewayConfig, readBufferStatus, runGateway } = await loadPackage();
   const config = await readGatewayConfig(flags.config, await readText(session.io, flags.config));
   // Keys are unlocked at the start, because nobody is there to type a passphrase later.
-  const [key, meterKeys] = [await client.signer(), await unlockMeterKeys(cli, config)];
+  const key = await client.signer();
+  const meterKeys = await unlockMeterKeys(cli, config);
   if (flags.check) {
     const inputs = config.inputs.map(({ name, input }) => `${name}: ${input.source}`);
     return cli.done({
@@ -97,25 +99,28 @@ function reportDone(
   { recorded, malformed, unusable }: GatewayResult,
   { refused }: BufferStatus,
 ): void {
-  if (signal.aborted)
+  if (signal.aborted) {
     throw new CliError(
       "INTERRUPTED",
       EXIT.pending,
       "the gateway was stopped",
       "Repeat the command to continue.",
     );
-  if (unusable.length > 0)
+  }
+  if (unusable.length > 0) {
     throw usageError(
       unusable.join("; "),
       "Check the file and the observation names in the configuration, and repeat the command. `touchmark production gateway status` shows malformed input.",
     );
-  if (refused.length > 0)
+  }
+  if (refused.length > 0) {
     throw new CliError(
       "EVENTS_REFUSED",
       EXIT.refused,
       `${refused.length === 1 ? "1 event was" : `${refused.length} events were`} refused`,
       "`touchmark production gateway status` shows why. Then run `touchmark production gateway retry` or `touchmark production gateway discard`.",
     );
+  }
   const message = recorded > 0 ? "All events are on the ledger." : "There were no new events to record.";
   cli.done({ message, fields: { recorded, malformed } });
 }
@@ -147,14 +152,16 @@ async function showStatus(session: Session, flags: GatewayFlags): Promise<void> 
     next: next && `event ${next.event}, ${next.description}`,
     problems: problems.length > 0 ? problems : undefined,
   });
-  for (const { event, time, description, reason } of refused)
+  for (const { event, time, description, reason } of refused) {
     out.note("", `Refused event ${event}: ${description}, ${time}`, `  ${reason}`);
-  for (const { input, time, reason, data } of entries.slice(-MALFORMED_SHOWN_MAX))
+  }
+  for (const { input, time, reason, data } of entries.slice(-MALFORMED_SHOWN_MAX)) {
     out.note(
       "",
       `Malformed input from ${input}, ${time}: ${reason}`,
       `  ${data.toString("utf8", 0, DATA_SHOWN_MAX)}`,
     );
+  }
 }
 
 function parseEvents(texts: readonly string[]): readonly number[] {
@@ -168,7 +175,8 @@ function parseEvents(texts: readonly string[]): readonly number[] {
 
 async function retry(session: Session, flags: GatewayFlags, events: readonly string[]): Promise<void> {
   const { job: name } = flags;
-  const [ids, buffer] = [parseEvents(events), await bufferOf(session, flags)];
+  const ids = parseEvents(events);
+  const buffer = await bufferOf(session, flags);
   const job =
     name === undefined
       ? undefined
@@ -179,11 +187,12 @@ async function retry(session: Session, flags: GatewayFlags, events: readonly str
 }
 
 async function discard(session: Session, flags: GatewayFlags, events: readonly string[]): Promise<void> {
-  if ((events.length === 0) !== (flags.refused === true))
+  if ((events.length === 0) !== (flags.refused === true)) {
     throw usageError(
       "expected either event numbers or --refused",
       "See `touchmark production gateway status`.",
     );
+  }
   const buffer = await bufferOf(session, flags);
   const discarded = (await loadPackage()).discardEvents(
     buffer,

@@ -22,7 +22,8 @@ import { notFoundError } from "../terminal/errors.ts";
 
 /** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
 async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) {
-  const [store, base] = [cli.session.keys, serialPrefixOf(serial).toLowerCase()];
+  const store = cli.session.keys;
+  const base = serialPrefixOf(serial).toLowerCase();
   for (let number = 1; ; number++) {
     const name = number === 1 ? base : `${base}-${number}`;
     if (!store.names().includes(name)) await store.write(name, newKey(), { isPlain });
@@ -49,8 +50,9 @@ function newKeyCommand(task: AnyTask): AddCommands {
 async function localRecipient(cli: Invocation, text: string): Promise<string> {
   const { id, record } = await resolveOwnMachine(cli.client, text);
   const name = await cli.keyNameOf(record.key);
-  if (name !== undefined)
+  if (name !== undefined) {
     return recipientToText((await cli.session.keys.machineEncryptionKey(name)).publicKey);
+  }
   const advice = `Run \`touchmark production machine recipient ${shortId("mach", id)}\` on the machine. A certifier passes its output with --recipient.`;
   throw notFoundError(`the key of ${record.serial} is not in your key store`, advice, "NOT_FOUND");
 }

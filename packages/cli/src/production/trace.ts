@@ -101,18 +101,20 @@ type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
 
 /** Adds the titles of products and the names of companies. */
 async function nameNodes({ client }: Invocation, trace: Trace) {
-  const [names, titles] = [new RecordFormatter(client), new Map<string, string>()];
+  const names = new RecordFormatter(client);
+  const titles = new Map<string, string>();
   const nodes: NamedNode[] = [];
   for (const { next, version: id, ...node } of trace.nodes.values()) {
     const version = id && idToText("vers", id);
     if (id && version && !titles.has(version)) titles.set(version, await versionTitle(client, id));
     const edges: NamedEdge[] = [];
-    for (const { partner, ...edge } of node.edges)
+    for (const { partner, ...edge } of node.edges) {
       edges.push({
         ...edge,
         partner: partner && idToText("acct", partner),
         partnerName: partner && (await names.nameOf(partner)),
       });
+    }
     nodes.push({
       ...node,
       part: version,
@@ -143,8 +145,9 @@ function edgeText(
   { kind, quantity, unit = "", partnerName, record }: NamedEdge,
   direction: TraceDirection,
 ): string {
-  if (kind === "cameBack" && record === undefined)
+  if (kind === "cameBack" && record === undefined) {
     return "not followed through the partner: too many movements";
+  }
   const [forward, backward = forward] = EDGE_TEXTS[kind];
   const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
   return words(

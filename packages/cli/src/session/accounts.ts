@@ -22,8 +22,9 @@ export async function accountOfKey(session: Session, key: Uint8Array): Promise<I
 /** T-21: every participant has a list of its currencies, so a node cannot omit a balance. */
 export async function proveBalances(light: LightClient, account: Id<"acct">): Promise<Balances> {
   const { value: codes } = await light.read(accountCurrencies, account);
-  if (codes === undefined && (await light.read(participants, account)).value !== undefined)
+  if (codes === undefined && (await light.read(participants, account)).value !== undefined) {
     throw light.unproven("got no list of the account's currencies");
+  }
   const proven: Balances[number][] = [];
   for (const currency of codes ?? []) {
     const { value: balance } = await light.read(balances, { account, currency });

@@ -30,8 +30,9 @@ export async function resolveAccount(session: Session, text: string): Promise<Id
   const id = idFromText("acct", text);
   if (!isRejection(id)) return id;
   const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
-  if (!isKey && (await session.trusted()) !== undefined)
+  if (!isKey && (await session.trusted()) !== undefined) {
     return await withInvocation(session, {}, (cli) => cli.participant(text));
+  }
   const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
   if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
   return await accountOfKey(session, key);

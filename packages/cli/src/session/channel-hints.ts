@@ -45,8 +45,9 @@ export function withChannelAdvice(
   const general = needsVote ? error.advice.replace(REGISTRAR_ADVICE, ROLE_ADVICE) : error.advice;
   // A command in a channel can also fail on the main chain's trust. The error's subject is a chain id.
   const genesis = channel !== undefined && isTrustError(cause) ? channels.get(channel).genesis : undefined;
-  if (genesis && cause instanceof ClientError && cause.subject === channelGenesisOf(genesis)?.mainChainId)
+  if (genesis && cause instanceof ClientError && cause.subject === channelGenesisOf(genesis)?.mainChainId) {
     return error;
+  }
   const advice =
     stopped === undefined
       ? general.replaceAll(/(?<=`touchmark )[^`]+(?=`)/g, (it) => withChannelFlag(it, channel))

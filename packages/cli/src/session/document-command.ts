@@ -73,10 +73,11 @@ export function documentCommand(
         const bytes = await readAllBytes((await fileInput(font)).source.stream(0));
         pdf = await documents.documentToPdf(content, await documents.trueTypeFont(font, bytes));
       }
-      if (!pdf.isComplete)
+      if (!pdf.isComplete) {
         cli.warn(
           'Some letters are printed as "?". Name a font that has them with --font. For Arabic, Hebrew, Thai and Indic scripts, use the web app.',
         );
+      }
       saveOutput(file, pdf.bytes);
       cli.done({ message: `Saved the ${content.title.toLowerCase()}.`, fields: { file } });
     }

@@ -11,11 +11,12 @@ export async function fullId(session: Session, kind: string, text: string): Prom
   const entity = entityOfKind(kind);
   if (entity?.idKind === undefined || !isRejection(idFromText(entity.idKind, text))) return text;
   const { idKind } = entity;
-  if ((await session.trusted()) === undefined)
+  if ((await session.trusted()) === undefined) {
     throw usageError(
       `invalid ${entity.noun} id ${JSON.stringify(text)}`,
       `Expected an id that starts with ${kind}1. To use names, pass the genesis file with --trust GENESIS.`,
     );
+  }
   return await withInvocation(session, {}, async (cli) =>
     idToText(
       idKind,

@@ -184,8 +184,9 @@ export class Invocation {
     currency: string | undefined,
   ): Promise<{ readonly amount: Amount; readonly currency: CurrencyFormat }> {
     const [, number = text, code = currency] = /^([\d.]+) ?([A-Za-z]{3,})$/.exec(text) ?? [];
-    if (currency !== undefined && code?.toUpperCase() !== currency.toUpperCase())
+    if (currency !== undefined && code?.toUpperCase() !== currency.toUpperCase()) {
       throw usageError(`${text} is not an amount in ${currency}`, `Write the amount in ${currency}.`);
+    }
     const format = await this.client.currency(code);
     return { amount: parseMoney(number, format), currency: format };
   }
@@ -222,8 +223,9 @@ export class Invocation {
   }
 
   async keyNameOf(publicKey: Uint8Array): Promise<string | undefined> {
-    for (const name of this.session.keys.names())
+    for (const name of this.session.keys.names()) {
       if (Buffer.compare(await this.publicKey(name), publicKey) === 0) return name;
+    }
     return undefined;
   }
 
@@ -265,10 +267,11 @@ export class Invocation {
   hint(...commands: readonly string[]): void {
     const { io, isJson } = this.session;
     if (isJson || !io.isTerminal) return;
-    for (const [at, command] of commands.entries())
+    for (const [at, command] of commands.entries()) {
       io.out(
         `${paint(io, "dim", at === 0 ? "\nNext:" : "     ")} ${printable(this.session.commandLine(command))}\n`,
       );
+    }
   }
 
   warn(message: string): void {
@@ -286,8 +289,9 @@ export class Invocation {
       if (session.isDryRun) rmSync(spoolDirectory, { recursive: true, force: true });
     }
     if ((await this.session.io.flush()) !== undefined) return;
-    for (const { session, finished } of all)
+    for (const { session, finished } of all) {
       for (const [name, expected] of finished) await Journal.run(session.journalHome, name).remove(expected);
+    }
   }
 
   async publicKey(name: string): Promise<Uint8Array> {
@@ -311,8 +315,9 @@ export class Invocation {
     const { io, isJson, isDryRun } = this.session;
     this.progress.clear();
     const { yes, acceptTerms } = this.flags;
-    if (acceptTerms !== undefined || (yes === true && !isDryRun))
+    if (acceptTerms !== undefined || (yes === true && !isDryRun)) {
       requireAcceptedTerms(summary, acceptTerms, "--accept-terms");
+    }
     this.terms = summary.terms ?? this.terms;
     const isAsked = yes !== true && !isDryRun;
     // The question goes to standard error, so its summary must too, in case standard output is redirected.

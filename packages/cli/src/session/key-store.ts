@@ -141,8 +141,9 @@ export class KeyStore {
 
   /** Opens a validator key, which may be in an HSM (N-570). */
   async validatorSigner(path: string, label = path): Promise<Signer> {
-    if (this.unlocked.has(path) || !(await isHsmKeyFile(path)))
+    if (this.unlocked.has(path) || !(await isHsmKeyFile(path))) {
       return nativeSignerOf(await this.readFile(path, label));
+    }
     return await openSigner(path, () => this.passphraseOf(path, label));
   }
 
@@ -195,11 +196,12 @@ export class KeyStore {
   private async newPassphrase(name: string): Promise<string> {
     const configuredPassphrase = this.configuredPassphrase();
     const first = configuredPassphrase ?? (await this.passphrase(`New passphrase for ${name}: `));
-    if (first === "")
+    if (first === "") {
       throw usageError(
         "the passphrase must not be empty",
         "To store the key unencrypted, pass --insecure-plain-keys.",
       );
+    }
     if (configuredPassphrase === undefined && (await this.passphrase("Again: ")) !== first) {
       throw new CliError(
         "PASSPHRASE_MISMATCH",

@@ -116,7 +116,7 @@ async function otherVersionOf(
   { pollMsMax, versionMin }: { readonly pollMsMax: number; readonly versionMin: number },
   signal: AbortSignal,
 ) {
-  for (let waitMs = POLL_MS_MIN; ; ) {
+  for (let waitMs = POLL_MS_MIN; ;) {
     // Not `systemTimer`, which is for waits on which a command depends.
     await setTimeout(waitMs, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return undefined;

@@ -30,8 +30,9 @@ import type { Session } from "./session.ts";
 export function modulesOfGenesis(json: Json): readonly CustomModuleEntry[] {
   requireGenesisFormat(json);
   const genesis = fromJson(genesisSchema, json);
-  if (isRejection(genesis))
+  if (isRejection(genesis)) {
     throw usageError(`invalid genesis: ${genesis}`, "Use an unedited copy of the chain's genesis.");
+  }
   return genesis.body.channel?.modules ?? [];
 }
 
@@ -119,12 +120,14 @@ export async function installChannelModule(
   channel: string,
   found: ModulePackage,
 ): Promise<void> {
-  const [directory, selected] = [directoryOf(session, channel), selectedModules(session, channel)];
+  const directory = directoryOf(session, channel);
+  const selected = selectedModules(session, channel);
   const genesis = modulesOfGenesis(session.channels.get(channel).genesis);
   const isKnown = [...genesis, ...selected].some((it) => equalBytes(it.digest, found.digest));
   if (!isKnown) requireUnmodified([...genesis, ...selected], found);
-  if (withModule<CustomModuleEntry>(selected, found).length > CUSTOM_MODULES_MAX)
+  if (withModule<CustomModuleEntry>(selected, found).length > CUSTOM_MODULES_MAX) {
     throw usageError(`the channel already runs ${CUSTOM_MODULES_MAX} modules`, "Extend one of them instead.");
+  }
   if (!isKnown && !isModuleSaved(directory, found)) {
     const current = readSavedModules(directory, selected);
     checkModuleChange(current, found);
@@ -168,9 +171,11 @@ export function requireUnmodified(known: readonly CustomModuleEntry[], found: Mo
 
 /** Loads the modules of the session's channel, and none without one. */
 export function loadSessionModules(session: Session | undefined): void {
-  if (session?.channel === undefined) loadModules([]);
-  else
+  if (session?.channel === undefined) {
+    loadModules([]);
+  } else {
     loadModules(
       readSavedModules(directoryOf(session, session.channel), selectedModules(session, session.channel)),
     );
+  }
 }

@@ -48,8 +48,9 @@ export class Networks {
       const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
       const witnesses =
         found["witnesses"] === undefined ? undefined : fromJson(witnessesSchema, found["witnesses"]);
-      if (isRejection(witnesses))
+      if (isRejection(witnesses)) {
         throw usageError(`the witnesses in ${this.path} are invalid`, "Add the network again.");
+      }
       return {
         witnesses,
         nodes: urls,

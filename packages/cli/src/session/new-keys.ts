@@ -12,7 +12,8 @@ export interface NewKeyFlags {
 /** Reuses a key of this name, so that a repeated command continues with it. The task rejects a key that is in use. */
 export async function openOrCreateKey(cli: Invocation, name: string, flags: NewKeyFlags): Promise<Signer> {
   const { keys } = cli.session;
-  if (!keys.names().includes(name))
+  if (!keys.names().includes(name)) {
     await keys.write(name, newKey(), { isPlain: flags.insecurePlainKeys === true });
+  }
   return await cli.signer(name);
 }

@@ -40,11 +40,12 @@ function conflictsWith(builtInManifests: number): readonly string[] {
 /** Reads and runs the modules of a new channel. A problem must show before a genesis lists them. */
 export function readNewModules(sources: readonly string[]): ModulePackage[] {
   const packages = sources.map(readModulePackage);
-  if (packages.length > CUSTOM_MODULES_MAX || new Set(packages.map((it) => it.name)).size < packages.length)
+  if (packages.length > CUSTOM_MODULES_MAX || new Set(packages.map((it) => it.name)).size < packages.length) {
     throw usageError(
       "invalid --module flags",
       `Pass up to ${CUSTOM_MODULES_MAX} packages with different names.`,
     );
+  }
   requireFreeCommands(packages);
   return packages;
 }

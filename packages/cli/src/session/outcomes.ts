@@ -27,11 +27,14 @@ export async function printOutcome(
   const ids = await createdIds(session, outcome);
   const created = ids.length === 0 ? undefined : ids.join(" ");
   out.record({ ...outcomeRow(outcome), ...(isJson ? { created: ids, isProven, isResent } : { created }) });
-  if (isResent === true)
+  if (isResent === true) {
     out.note("An earlier run of this command signed this transaction. Nothing new was signed.");
-  if (kind === "received")
+  }
+  if (kind === "received") {
     out.note("The transaction is not final yet. `touchmark chain tx get TXID` shows its outcome.");
-  else if (kind !== "rejected") out.verification(isProven);
+  } else if (kind !== "rejected") {
+    out.verification(isProven);
+  }
   if (kind !== "ok" && kind !== "received") throw await failureOf(session, outcome);
 }
 
@@ -73,10 +76,12 @@ function adviceAfter(outcome: Outcome): string {
       ? ` \`touchmark chain tx get ${bytesToHex(outcome.txid)} --json\` shows details.`
       : "";
   if (isSafeToSignAgain(outcome)) return `It will never execute, so it is safe to sign a new one.`;
-  if (outcome.code === "WRONG_CHAIN" && outcome.isVerified)
+  if (outcome.code === "WRONG_CHAIN" && outcome.isVerified) {
     return "Use the genesis and the nodes of the transaction's chain.";
-  if (outcome.isVerified)
+  }
+  if (outcome.isVerified) {
     return "Another transaction with the same `at` was ordered. Check what it did before you sign again.";
+  }
   return `This is only the node's claim. Run the command again with --trust GENESIS before you sign a new transaction.${details}`;
 }
 
@@ -90,6 +95,7 @@ export async function settle({ journalHome, io }: Session, key: string, outcome:
   const entry = await journal.get(key);
   const stored = entry && readTransaction(entry.bytes);
   // A concurrent command may have stored a newer transaction under the same key.
-  if (stored !== undefined && !isRejection(stored) && bytesToHex(stored.txid) === bytesToHex(outcome.txid))
+  if (stored !== undefined && !isRejection(stored) && bytesToHex(stored.txid) === bytesToHex(outcome.txid)) {
     await journal.replace(key, entry, undefined);
+  }
 }

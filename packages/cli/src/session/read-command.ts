@@ -40,9 +40,10 @@ async function printSection(cli: Invocation, title: string, section: Section, no
     case "group": {
       const lines: SummaryLine[] = [];
       const notes: string[] = [];
-      for (const { label, part, note: remark } of partsIn(section.outputs, "text", section.data))
+      for (const { label, part, note: remark } of partsIn(section.outputs, "text", section.data)) {
         if ("text" in part) lines.push({ label, value: await valueText(part, remark, contextOf(cli)) });
         else if ("lines" in part) notes.push(...part.lines);
+      }
       if (lines.length + notes.length > 0) cli.print({ title, lines, notes });
       return;
     }

@@ -85,8 +85,9 @@ export class RecordFormatter {
 
   private async number(shape: Shape, value: number, { currency, unit }: Units): Promise<Json> {
     const inner = shape.kind === "optional" ? shape.of : shape;
-    if (inner === Amount.schema.shape && currency !== undefined)
+    if (inner === Amount.schema.shape && currency !== undefined) {
       return await this.client.money(value, currency);
+    }
     return inner === Quantity.schema.shape && unit !== undefined ? formatMeasurement(value, unit) : value;
   }
 

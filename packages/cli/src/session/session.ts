@@ -130,8 +130,9 @@ export class Session {
     // The variable names main-chain nodes.
     const fromEnv = this.channel === undefined ? io.env["TOUCHMARK_NODE"] : undefined;
     this.urls = node ?? fromEnv?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];
-    if (this.urls.length > NODES_MAX)
+    if (this.urls.length > NODES_MAX) {
       throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
+    }
     this.timeoutMs = Number(
       parseDuration("--timeout", timeout ?? DEFAULT_TIMEOUT, SECOND, TIMEOUT_MAX) / MILLISECOND,
     );

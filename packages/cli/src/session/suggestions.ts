@@ -26,11 +26,13 @@ export function flagOf(name: string, field: AnyField | undefined): string {
 }
 
 function wordsOf(name: string, field: AnyField | undefined, value: string | undefined): readonly string[] {
-  const [flag, control] = [flagOf(name, field), field?.kind.control];
+  const flag = flagOf(name, field);
+  const control = field?.kind.control;
   const isNeeded = field?.options.isRequired === true && field.options.condition === undefined;
   if (control?.kind === "provided" || (value === undefined && !isNeeded)) return [];
-  if (control?.kind === "choice" && control.isFlags)
+  if (control?.kind === "choice" && control.isFlags) {
     return [(value === undefined ? control.choices : [value]).map((it) => `--${it}`).join("|")];
+  }
   if (control?.kind === "flag") return [`--${flag}`];
   const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
   const placeholder = control?.kind === "choice" ? control.choices.join("|") : `${missing}`.toUpperCase();

@@ -41,7 +41,8 @@ function helpOf({ kind: { control }, options }: AnyField): string {
 function addField(command: Command, name: string, field: AnyField): () => unknown {
   const { control, argument } = field.kind;
   const { isRequired, isList, isPositional, section, condition } = field.options;
-  const [flag, help] = [flagOf(name, field), helpOf(field)];
+  const flag = flagOf(name, field);
+  const help = helpOf(field);
   const isAlwaysRequired = isRequired && condition === undefined;
   const add = (it: Option) => {
     inDomain(field.options.domain, it);
@@ -111,19 +112,22 @@ export function addFields(command: Command, declared: TaskOrRead, omit: readonly
     .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
   return async (cli: Invocation, use: (entries: Record<string, Entry[]>) => Promise<void>) => {
     const entries: Record<string, Entry[]> = {};
-    for (const { name, field, read } of fields)
+    for (const { name, field, read } of fields) {
       entries[name] = await Promise.all(
         [read() ?? []].flat().map((it) => entryOf(cli, name, field, `${it}`)),
       );
+    }
     try {
       await use(entries);
     } catch (error) {
       if (!(error instanceof InputError) || error.field === undefined) throw error;
       const flag = flagTextOf(error.field, declared.input[error.field]);
-      if (flag !== undefined) error.message += ` (${flag})`;
-      else if (mayBeMisplaced(command, declared.input[error.field], error))
+      if (flag !== undefined) {
+        error.message += ` (${flag})`;
+      } else if (mayBeMisplaced(command, declared.input[error.field], error)) {
         error.advice =
           `${error.advice}\nCheck the order of the arguments: ${command.usage().replace("[options] ", "")}\nExample: touchmark ${examplesOf(declared)[0]}`.trim();
+      }
       throw error;
     }
   };

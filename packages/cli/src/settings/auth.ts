@@ -25,6 +25,7 @@ export const addAuthCommands = command("key token", {
  */
 export function addSignInFlag(parent: Command): void {
   for (const it of parent.commands) addSignInFlag(it);
-  if (parent.commands.length === 0 && !parent.options.some((it) => it.long === "--as"))
+  if (parent.commands.length === 0 && !parent.options.some((it) => it.long === "--as")) {
     parent.option(...AS_FLAG);
+  }
 }

@@ -59,10 +59,12 @@ const importCommand = command("key import <name> <file>", {
 }).onSession(async (session, name: string, file: string, options: SaveOptions) => {
   const text = await readText(session.io, file);
   const seed = hexToBytes(text.replaceAll(/[\s-]/g, ""));
-  if (seed?.length === RECOVERY_CODE_BYTES)
+  if (seed?.length === RECOVERY_CODE_BYTES) {
     return await saveKey(session, name, keyFromRecoveryCode(text), options);
-  if (seed?.length !== SEED_BYTES)
+  }
+  if (seed?.length !== SEED_BYTES) {
     throw usageError("invalid secret key", "Expected 64 hex digits, or a recovery code of 32.");
+  }
   await saveKey(session, name, keyFromSeed(seed), options);
 });
 

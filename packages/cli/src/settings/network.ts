@@ -26,10 +26,12 @@ interface AddFlags {
 
 function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | undefined {
   const urls = [...new Set(witness.map((url) => new Api({ url }).url))];
-  if (urls.length > WITNESSES_MAX)
+  if (urls.length > WITNESSES_MAX) {
     throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
-  if (urls.length === 0 && witnessQuorum !== undefined)
+  }
+  if (urls.length === 0 && witnessQuorum !== undefined) {
     throw usageError("--witness-quorum needs witnesses", "Pass --witness URL for each of them.");
+  }
   if (urls.length === 0) return undefined;
   const majority = `${Math.floor(urls.length / 2) + 1}`;
   return { urls, quorum: parseInteger("--witness-quorum", witnessQuorum ?? majority, 1, urls.length) };

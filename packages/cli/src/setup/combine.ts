@@ -25,17 +25,19 @@ function requireCurrencyOffices(requests: readonly FounderRequest[], { currencie
   for (const office of ["issues", "attests"] as const) {
     const requested = requests.flatMap((it) => it[office]);
     const unknown = requested.find((code) => !currencies.some((it) => it.code === code));
-    if (unknown !== undefined)
+    if (unknown !== undefined) {
       throw usageError(
         `the requests name the currency ${unknown}, but the command does not define it`,
         `Add each currency with its decimals, such as --currency ${unknown}:2.`,
       );
+    }
     const vacant = currencies.find((it) => !requested.includes(it.code))?.code;
-    if (vacant !== undefined)
+    if (vacant !== undefined) {
       throw usageError(
         `no founder ${office} ${vacant}`,
         `One founder needs --${office} ${vacant}. ${REPEAT}`,
       );
+    }
   }
 }
 
@@ -56,13 +58,14 @@ export const addCombineCommand = command("node setup combine <requests...>", {
   requireCurrencyOffices(requests, plan);
   const draft = draftFromRequests(requests, plan);
   const { chainId } = draft;
-  if (isRejection(chainId))
+  if (isRejection(chainId)) {
     throw usageError(
       `the requests do not make a valid genesis: ${explainGenesisError(chainId.code)}`,
       "Correct the flags, or ask for a corrected request.",
     );
+  }
   const gaps = foundingGaps(draft.inspect().tradeGaps);
-  if (flags.allowIncomplete !== true && gaps.some((it) => it.isRequired))
+  if (flags.allowIncomplete !== true && gaps.some((it) => it.isRequired)) {
     throw new CliError(
       "NETWORK_INCOMPLETE",
       EXIT.usage,
@@ -74,6 +77,7 @@ export const addCombineCommand = command("node setup combine <requests...>", {
         "To appoint the others by vote instead, which takes days, pass --allow-incomplete.",
       ].join("\n"),
     );
+  }
   const operators = requests.filter(hasValidator);
   const peers = operators.map((it) => ({ key: it.validatorKey, addresses: [it.address] }));
   const network = await sealNetworkFile({ genesis: draft.json, peers, secret: plan.secret }, operators);

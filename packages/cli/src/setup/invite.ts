@@ -31,11 +31,12 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
   const { session, client } = cli;
   const directory = new OperatorDirectory(session);
   const network = directory.readNetwork();
-  if (network?.chainId !== client.chainId)
+  if (network?.chainId !== client.chainId) {
     throw usageError(
       `${session.root} was not set up for ${client.chainId}`,
       "Use the home in which you ran `touchmark node setup join`.",
     );
+  }
   const known = [...network.peers, ...parsePeers(flags.peer ?? [])];
   const request = parseOperatorRequest(await readJson(session.io, file), file);
   const { name, country, legalId, address } = request;
@@ -59,11 +60,12 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
     });
   }
   const peers = await currentPeers(client, known);
-  if (peers.length === 0)
+  if (peers.length === 0) {
     throw usageError(
       "no address of a current validator is known",
       "Repeat the command with --peer KEY@ADDRESS.",
     );
+  }
   const secret = await directory.openSecret(network);
   const invitation = await sealNetworkFile({ genesis: network.genesisJson, peers, secret }, [request]);
   const saved = `${fileStemOf(name)}.invitation.json`;

@@ -46,8 +46,9 @@ async function confirm({ io }: Session, question: string): Promise<void> {
 
 async function review(session: Session, network: NetworkFile, request: FounderRequest, flags: JoinFlags) {
   printNetwork(session, network, isJoining(request));
-  if (flags.fingerprint === undefined)
+  if (flags.fingerprint === undefined) {
     await confirm(session, isJoining(request) ? NEWCOMER_QUESTION : FOUNDER_QUESTION);
+  }
 }
 
 function backupAdvice({ path, recoveryKeyFile }: OperatorDirectory, request: FounderRequest): string[] {
@@ -66,11 +67,12 @@ async function joinWithoutValidator(
   flags: JoinFlags,
 ): Promise<void> {
   const nodes = (session.options.node ?? []).map((url) => new Api({ url }).url);
-  if (nodes.length === 0)
+  if (nodes.length === 0) {
     throw usageError(
       "your request has no validator, so you need another member's node",
       "Pass its API with --node, such as --node https://node.acme.example:7702. It need not be running yet.",
     );
+  }
   await review(session, network, request, flags);
   session.networks.put(request.network, { nodes, genesis: objectOf(network.genesisJson) });
   session.networks.use(request.network);

@@ -80,15 +80,17 @@ export class NodeHome {
     this.moveIntoPlace();
     if (["config", "data"].some((it) => existsSync(this.at(it)))) {
       const accepted = this.directory.readNetwork();
-      if (accepted === undefined || !this.belongsTo(accepted))
+      if (accepted === undefined || !this.belongsTo(accepted)) {
         throw usageError(`${this.session.root} is the home of another node`, "Use another --home.");
+      }
       if (accepted.fingerprint === plan.network.fingerprint && existsSync(this.at(KEY_FILE))) {
         if (plan.tls === undefined || this.hasCertificate(plan.tls)) return wasInterrupted;
-        if (this.hasRun())
+        if (this.hasRun()) {
           throw usageError(
             `the node in ${this.session.root} has already run, so this command cannot change its certificate`,
             'See "Expose the API" in docs/guide/monitoring-and-security.md.',
           );
+        }
       }
       this.discardUnused(accepted);
     }
@@ -121,11 +123,12 @@ export class NodeHome {
 
   /** If one founder refuses a network file, the others must be able to accept the corrected one. */
   private discardUnused({ chainId }: NetworkFile): void {
-    if (this.hasRun())
+    if (this.hasRun()) {
       throw usageError(
         `the node in ${this.session.root} has already run on ${chainId}`,
         "To set up another node, make a new request with another --home.",
       );
+    }
     if (existsSync(this.at(KEY_FILE))) renameSync(this.at(KEY_FILE), this.directory.validatorKeyFile);
     rmSync(this.at("data"), { recursive: true, force: true });
     renameSync(this.at("config"), this.staging);
@@ -134,11 +137,12 @@ export class NodeHome {
   private async requireValidatorKey({ hasNewKey }: HomePlan): Promise<void> {
     const { validatorKeyFile: path } = this.directory;
     if (existsSync(path)) return;
-    if (!hasNewKey)
+    if (!hasNewKey) {
       throw usageError(
         "the validator key has already moved into a node's home, such as the service's",
         "If that home is lost, pass --new-key. Then run `touchmark node validator replace`.",
       );
+    }
     // N-590: the node opens both keys with one passphrase.
     const passphrase = await this.session.keys.custodianPassphrase(path);
     await readEncryptionKeys(encryptionKeyPathOf(path), () => Promise.resolve(passphrase));
@@ -148,7 +152,8 @@ export class NodeHome {
   private build(plan: HomePlan): void {
     const { session, directory, staging } = this;
     const { network, secret, tls } = plan;
-    const [home, genesisFile] = [join(staging, "new"), join(directory.path, "genesis.json")];
+    const home = join(staging, "new");
+    const genesisFile = join(directory.path, "genesis.json");
     const secretFile = join(staging, "ledger.secret");
     rmSync(staging, { recursive: true, force: true });
     writeJson(genesisFile, network.genesisJson);
@@ -163,8 +168,9 @@ export class NodeHome {
       const advice = "Fix the problem, and repeat the command.";
       throw new CliError("NODE_INIT", EXIT.network, `cannot create the node's home: ${failure}`, advice);
     }
-    if (tls !== undefined)
+    if (tls !== undefined) {
       for (const it of ["cert", "key"] as const) writeDurably(join(home, TLS_FILES[it]), tls[it]);
+    }
     writeJson(directory.networkFile, network.json);
     const name = networkNameOf(plan.request);
     session.networks.put(name, { nodes: [apiUrlOf(plan)], genesis: objectOf(network.genesisJson) });
@@ -175,11 +181,13 @@ export class NodeHome {
   private moveIntoPlace(): void {
     const { directory, ready } = this;
     // The original replaces the home's copy, because only the original is known to be on disk.
-    if (existsSync(join(ready, "config")) && existsSync(directory.validatorKeyFile))
+    if (existsSync(join(ready, "config")) && existsSync(directory.validatorKeyFile)) {
       renameSync(directory.validatorKeyFile, join(ready, KEY_FILE));
+    }
     // `config` is last, because it marks a complete home.
-    for (const name of ["data", "config"])
+    for (const name of ["data", "config"]) {
       if (existsSync(join(ready, name))) renameSync(join(ready, name), this.at(name));
+    }
     rmSync(this.staging, { recursive: true, force: true });
   }
 }

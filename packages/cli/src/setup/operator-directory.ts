@@ -27,11 +27,12 @@ export class OperatorDirectory {
 
   constructor(session: Session) {
     // The keys of a devnet are in its own directory, where the new network would not find them.
-    if (session.channel !== undefined || session.home !== session.root)
+    if (session.channel !== undefined || session.home !== session.root) {
       throw usageError(
         `a channel or a devnet is selected in ${session.root}`,
         "Omit --channel, and remove the devnet with `touchmark config network remove`, or use another --home.",
       );
+    }
     this.session = session;
     this.path = join(session.root, "operator");
     this.requestFile = join(this.path, "request.json");
@@ -42,8 +43,9 @@ export class OperatorDirectory {
   }
 
   readRequest(): FounderRequest {
-    if (existsSync(this.requestFile))
+    if (existsSync(this.requestFile)) {
       return parseFounderRequest(readObjectFile(this.requestFile, RESTORE), this.requestFile);
+    }
     throw usageError(
       `there is no request in ${this.path}`,
       "Use the home in which you ran `touchmark node setup request`.",

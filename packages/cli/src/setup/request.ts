@@ -41,13 +41,15 @@ export function fileStemOf(name: string): string {
 
 function detailsOf(network: string, flags: RequestFlags) {
   const { name, country, legalId, host } = flags;
-  if (flags.validator === (host === undefined))
+  if (flags.validator === (host === undefined)) {
     throw usageError(
       "a request needs either --host or --no-validator",
       "Pass your validator's host name with --host, or --no-validator if you will run no node.",
     );
+  }
   if (host !== undefined) checkHost(host);
-  const [issues, attests] = [[...new Set(flags.issues)], [...new Set(flags.attests)]];
+  const issues = [...new Set(flags.issues)];
+  const attests = [...new Set(flags.attests)];
   const offices = [...issues.map(() => "issuer"), ...attests.map(() => "attestor")];
   const roles = [...new Set([...(flags.role ?? []), ...offices].map(parseRole))];
   const address = host && peerAddressOf(host, parsePortBase(flags.portBase) + PORTS.p2p);
@@ -59,14 +61,16 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   const directory = new OperatorDirectory(session);
   const { address, ...details } = detailsOf(network, flags);
   const { requestFile, validatorKeyFile, recoveryKeyFile } = directory;
-  if (existsSync(directory.networkFile))
+  if (existsSync(directory.networkFile)) {
     throw usageError(
       `${session.root} is already set up for a network`,
       "Use another --home for another network, or for a new request.",
     );
+  }
   // A second recovery key would make the copy that is kept offline useless.
-  if (existsSync(requestFile) && !existsSync(recoveryKeyFile))
+  if (existsSync(requestFile) && !existsSync(recoveryKeyFile)) {
     throw usageError(`${recoveryKeyFile} is missing`, "Put the file back, and repeat the command.");
+  }
   const openOrCreate = async (path: string, label: string): Promise<Signer> => {
     const isPlain = flags.insecurePlainKeys === true;
     if (!existsSync(path)) await keys.writeFile(path, newKey(), { isPlain }, label);

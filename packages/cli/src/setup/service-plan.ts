@@ -70,26 +70,30 @@ function moveHome(host: SystemHost, source: string, target: string): void {
     renameSync(join(source, "config"), join(source, MOVED));
   }
   host.run("sync", "-f", source);
-  for (const name of HOME_ENTRIES)
+  for (const name of HOME_ENTRIES) {
     if (existsSync(join(incoming, name))) renameSync(join(incoming, name), join(target, name));
-  if (!existsSync(join(target, "config")))
+  }
+  if (!existsSync(join(target, "config"))) {
     throw usageError(
       `the copy of the node in ${target} is missing`,
       `Rename ${MOVED} in ${source} to config.`,
     );
+  }
   host.run("sync", "-f", target);
   for (const it of [
     incoming,
     ...["data", "recovery", CONNECTION_KEY, MOVED].map((name) => join(source, name)),
-  ])
+  ]) {
     rmSync(it, { recursive: true, force: true });
+  }
 }
 
 export function planInstallation(host: SystemHost, installation: Installation): readonly Step[] {
   const { service, source, unit, passphrase } = installation;
   const { name } = service;
   const at = (path: string) => join(host.root, path);
-  const [home, unitFile] = [at(homeOf(service)), at(`/etc/systemd/system/${name}.service`)];
+  const home = at(homeOf(service));
+  const unitFile = at(`/etc/systemd/system/${name}.service`);
   const isChanged = !existsSync(unitFile) || readFileSync(unitFile, "utf8") !== unit;
   const run = (program: string, ...args: readonly string[]) => programStep(host, program, ...args);
   const login = ["--home-dir", homeOf(service), "--no-create-home", "--shell", "/usr/sbin/nologin"];

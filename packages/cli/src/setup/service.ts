@@ -45,17 +45,19 @@ function requireSystemd({ root }: Session, service: Service, program: readonly s
   const verb = service === NODE ? "touchmark node start" : "touchmark node signer";
   const foreground = `To run it in the foreground instead: ${verb} --home ${root}`;
   if (!existsSync("/run/systemd/system")) throw usageError("this host does not run systemd", foreground);
-  if (process.getuid?.() !== 0)
+  if (process.getuid?.() !== 0) {
     throw usageError(
       "installing a service needs root",
       `Repeat it with sudo, and --home ${root}.\n${foreground}`,
     );
+  }
   const hidden = program.find((it) => HIDDEN.test(it));
-  if (hidden !== undefined)
+  if (hidden !== undefined) {
     throw usageError(
       `a service cannot read ${hidden}`,
       `Install Touchmark in ${CURRENT_RELEASE}.\n${foreground}`,
     );
+  }
 }
 
 /** A key's passphrase is verified first, because the service would otherwise fail only after the move. */
@@ -68,14 +70,16 @@ async function passphraseOf(session: Session, service: Service, home: string): P
 
 async function install(session: Session, extra: readonly string[], flags: InstallFlags): Promise<void> {
   const { io, out, isDryRun } = session;
-  if (session.channel !== undefined)
+  if (session.channel !== undefined) {
     throw usageError("this command installs only the main chain's node", "Omit --channel.");
+  }
   const service = flags.signer === true ? SIGNER : NODE;
   const program = programOf(io);
   if (!isDryRun) requireSystemd(session, service, program);
   const source = sourceOf(THIS_HOST, service, session.root);
-  if (source !== undefined && (await sendAdminRequest(source, { kind: "addresses" })) !== undefined)
+  if (source !== undefined && (await sendAdminRequest(source, { kind: "addresses" })) !== undefined) {
     throw usageError(`the node in ${source} is running`, "Stop it, and repeat the command.");
+  }
   const isStored = existsSync(service.credential);
   const isFirst = source !== undefined && existsSync(join(source, service.marker));
   const needsPassphrase = isFirst || !isStored || session.options.passphraseFile !== undefined;

@@ -29,20 +29,23 @@ export interface ApiTls {
 export async function readTls(io: Io, flags: TlsFlags, host: string): Promise<ApiTls | undefined> {
   const { tlsCert, tlsKey, tlsName: name = host } = flags;
   if ((tlsCert ?? tlsKey ?? flags.tlsName) === undefined) return undefined;
-  if (tlsCert === undefined || tlsKey === undefined)
+  if (tlsCert === undefined || tlsKey === undefined) {
     throw usageError("TLS needs a certificate and its key", "Pass both --tls-cert and --tls-key.");
+  }
   checkHost(name, "--tls-name");
-  const [cert, key] = [await readText(io, tlsCert), await readText(io, tlsKey)];
+  const cert = await readText(io, tlsCert);
+  const key = await readText(io, tlsKey);
   const problem = tlsProblem({ cert, key });
   if (problem !== undefined) {
     const advice = "Pass a PEM certificate chain, and the unencrypted key of its first certificate.";
     throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key: ${problem}`, advice);
   }
   const certificate = new X509Certificate(cert);
-  if ((isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) === undefined)
+  if ((isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) === undefined) {
     throw usageError(
       `${tlsCert} is for ${certificate.subjectAltName ?? certificate.subject}, not for ${name}`,
       "Pass one of the certificate's names with --tls-name.",
     );
+  }
   return { cert, key, name };
 }

@@ -40,8 +40,9 @@ export function checkCsvFlag(program: Command): void {
   program.hook("preAction", (_, command) => {
     const { csv, json } = program.opts<{ readonly csv?: boolean; readonly json?: boolean }>();
     if (csv !== true) {
-      if (hasCsv(command) && command.getOptionValueSource("table") === "cli")
+      if (hasCsv(command) && command.getOptionValueSource("table") === "cli") {
         throw usageError("--table works only with --csv", "Add --csv, or remove --table.");
+      }
       return;
     }
     if (json === true) throw usageError("--csv and --json cannot be combined", "Remove one of them.");

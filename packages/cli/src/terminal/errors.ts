@@ -137,8 +137,9 @@ const PORT_ADVICE =
 function protocolAdvice({ code, subject: url, cause }: ClientError): string | undefined {
   if (code !== "NODE_UNREACHABLE" || !(cause instanceof Error)) return undefined;
   const reason = String(Object(cause.cause).code);
-  if (/^EPROTO$|^ERR_SSL_/.test(reason))
+  if (/^EPROTO$|^ERR_SSL_/.test(reason)) {
     return `The TLS handshake failed. If the node has no certificate, use ${url.replace("https:", "http:")}.`;
+  }
   if (!/^ECONNRESET$|^HPE_/.test(reason)) return undefined;
   const tls = url.startsWith("http:") ? "\nIf the node has a TLS certificate, use https://." : "";
   return `The port is open, but sent no HTTP response.\n${PORT_ADVICE}${tls}`;
@@ -202,13 +203,14 @@ function withFlagAdvice({ code, advice }: InputError | TransactionError): string
 /** Converts an expected failure for display. Returns undefined for an internal error. */
 export function toCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
-  if (error instanceof InputError)
+  if (error instanceof InputError) {
     return new CliError(
       error.code,
       INPUT_EXITS.get(error.code) ?? EXIT.refused,
       error.message,
       withFlagAdvice(error),
     );
+  }
   if (error instanceof TransactionError) {
     const advice = `${withFlagAdvice(error)}\n${error.outcome.txid === undefined ? NOT_SIGNED : ""}`.trim();
     return new CliError(error.code, EXIT.refused, error.message, advice, error);
@@ -224,25 +226,28 @@ export function toCliError(error: unknown): CliError | undefined {
       `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
-  if (error instanceof OutOfRange)
+  if (error instanceof OutOfRange) {
     return usageError(
       `a value is out of range: ${error.message}`,
       "Check the amounts, quantities, durations and dates in the command.",
       error,
     );
-  if (error instanceof DevnetError)
+  }
+  if (error instanceof DevnetError) {
     return new CliError(error.code, EXIT.network, error.message, error.advice);
+  }
   if (error instanceof ModuleError) return new CliError(error.code, EXIT.usage, error.message, error.advice);
   if (error instanceof KeyFileError) {
     const isMissing = error.code === "KEY_FILE_MISSING";
     const advice = isMissing ? "Run `touchmark key list` to see your keys." : error.advice;
     return new CliError(error.code, isMissing ? EXIT.notFound : EXIT.key, error.message, advice);
   }
-  if (error instanceof Error && "code" in error && error.code === "EACCES" && "path" in error)
+  if (error instanceof Error && "code" in error && error.code === "EACCES" && "path" in error) {
     return usageError(
       `this user cannot access ${String(error.path)}`,
       "Check its owner and its permissions. Under sudo, a command runs as the owner of its --home.",
       error,
     );
+  }
   return undefined;
 }

@@ -20,8 +20,9 @@ export async function readFileOrInput(io: Pick<Io, "readInput">, file: string): 
     if (hasCode(cause, "EACCES")) throw cause;
     throw usageError(`cannot read ${file}`, "Check the path, or use - for standard input.", cause);
   }
-  if (bytes.length > FILE_BYTES_MAX)
+  if (bytes.length > FILE_BYTES_MAX) {
     throw usageError(`${file} is larger than 1 MiB`, "Check that it is the right file.");
+  }
   return Uint8Array.from(bytes);
 }
 
@@ -73,8 +74,9 @@ export function saveOutput(path: string, content: string | Uint8Array, flag = "-
   try {
     writeFileSync(path, content, { flag: "wx" });
   } catch (cause) {
-    if (hasCode(cause, "EEXIST"))
+    if (hasCode(cause, "EEXIST")) {
       throw usageError(`${path} already exists`, `Choose another file name with ${flag}.`, cause);
+    }
     throw usageError(`cannot write ${path}`, `Choose another file with ${flag}.`, cause);
   }
 }

@@ -19,8 +19,7 @@ export function withExample(command: Command, ...lines: readonly string[]): Comm
 
 /** An option, or its usage and help with its default or `collect`. */
 export type Flag =
-  | Option
-  | readonly [usage: string, help: string, defaultOrCollect?: string | typeof collect];
+  Option | readonly [usage: string, help: string, defaultOrCollect?: string | typeof collect];
 
 export function withFlags(command: Command, flags: readonly Flag[]): Command {
   for (const flag of flags) {
@@ -96,8 +95,9 @@ export function checkName(label: string, name: string, maxLength = 64): void {
 
 /** Checks the --url that the address of a passport starts with. */
 export function checkBaseUrl(url: string | undefined): void {
-  if (url !== undefined && !/^https?:\/\/[^\s/?#]+(?:\/[^\s?#]*)?$/.test(url))
+  if (url !== undefined && !/^https?:\/\/[^\s/?#]+(?:\/[^\s?#]*)?$/.test(url)) {
     throw usageError(`invalid --url ${url}`, "Use an http or https URL without ? and #.");
+  }
 }
 
 export function isLoopbackUrl(url: string): boolean {
@@ -109,6 +109,7 @@ export const YES_FLAG = ["-y, --yes", "Do not ask for confirmation"] as const;
 /** A script can then pass --yes to any command, without knowing which ones ask. */
 export function acceptYesFlag(command: Command): void {
   for (const it of command.commands) acceptYesFlag(it);
-  if (command.commands.length === 0 && !command.options.some((it) => it.long === "--yes"))
+  if (command.commands.length === 0 && !command.options.some((it) => it.long === "--yes")) {
     command.addOption(new Option(...YES_FLAG).hideHelp());
+  }
 }

@@ -10,8 +10,9 @@ function describe({ text, flag, prefix, choices, allowsOtherValues }: Prompt, ha
     if (hasNumbers) return `  ${at + 1}) ${label} (${option})`;
     return label === value ? `  ${option}` : `  ${option}  (${label})`;
   });
-  if (allowsOtherValues)
+  if (allowsOtherValues) {
     lines.push(`  ${hasNumbers ? "Or type a value, as in " : ""}--${flag} ${shellQuote(`${prefix}VALUE`)}`);
+  }
   return [text, ...lines].map(printable).join("\n");
 }
 

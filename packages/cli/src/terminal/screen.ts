@@ -21,7 +21,8 @@ const LEAVE = `${CSI}?7h${CSI}?25h${CSI}?1049l`;
 /** In raw mode, Ctrl-C arrives as a character instead of a signal. */
 const QUIT_KEYS = ["q", "Q", "\u0003"];
 /** For a terminal that reports no size. */
-const [DEFAULT_COLUMNS, DEFAULT_ROWS] = [80, 24];
+const DEFAULT_COLUMNS = 80;
+const DEFAULT_ROWS = 24;
 
 export function openScreen(
   input: ReadStream,

@@ -66,15 +66,18 @@ export async function passportName(client: TaskClient, id: Id<"acct">): Promise<
 /** Only a passed chip check is reported as genuine. */
 function headline(authenticity: Authenticity): string {
   const { result, isPresent, furtherSeal, challenge } = authenticity;
-  if (isOnlyUnsealed(authenticity))
+  if (isOnlyUnsealed(authenticity)) {
     return "NO SEAL: the records are verified, but only a seal can show that an item is genuine";
-  if (isOnlyUnavailable(authenticity))
+  }
+  if (isOnlyUnavailable(authenticity)) {
     return "UNAVAILABLE: the node lacks some records, so it cannot show whether the unit is genuine";
+  }
   if (isOnlyUnpaid(authenticity)) return "NOT PAID: the designer has not been paid for this unit";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
-  if (furtherSeal !== undefined)
+  if (furtherSeal !== undefined) {
     return `RECORDS VERIFIED, item not checked. ${describeFurtherSeal(furtherSeal)}`;
+  }
   if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";
   return isPresent
     ? "GENUINE: the record is sound, and its chip answered a new challenge"
@@ -250,35 +253,39 @@ function adviceOf({ code, isClientOutdated }: Authenticity["reasons"][number]): 
 /** Gives the command a non-zero exit code unless the result is genuine, and any chip check shows the item. */
 export function requireGenuine(authenticity: Authenticity): void {
   const { result, reasons, challenge, furtherSeal } = authenticity;
-  if (result === "genuine" && challenge !== undefined && furtherSeal !== undefined)
+  if (result === "genuine" && challenge !== undefined && furtherSeal !== undefined) {
     throw new CliError(
       "NOT_GENUINE",
       EXIT.notGenuine,
       "this seal does not identify the unit",
       describeFurtherSeal(furtherSeal),
     );
+  }
   if (result === "genuine") return;
-  if (result === "recalled")
+  if (result === "recalled") {
     throw new CliError(
       "NOT_GENUINE",
       EXIT.notGenuine,
       "the unit is recalled, or contains a recalled part",
       "Follow the recall's instructions. The owner can ask for a refund with `touchmark service recall request RECALL`.",
     );
-  if (result === "quality warning")
+  }
+  if (result === "quality warning") {
     throw new CliError(
       "NOT_GENUINE",
       EXIT.notGenuine,
       "the item has a quality warning",
       "Ask the seller or the maker whether it is fit for use.",
     );
-  if (isOnlyUnavailable(authenticity))
+  }
+  if (isOnlyUnavailable(authenticity)) {
     throw new CliError(
       "NOT_GENUINE",
       EXIT.notGenuine,
       "the unit's records are unavailable",
       "Choose another node with --node URL.",
     );
+  }
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => adviceOf(it) ?? []) : [];
   const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";

@@ -19,8 +19,9 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
   const { result: check, report } = await performTask(cli.client, checkCode, entries);
   const { unit, result, firstUsedAt, warnings } = check;
   const isGenuine = result === "first use" && warnings.length === 0;
-  if (cli.session.isJson)
+  if (cli.session.isJson) {
     cli.out.record({ result, isGenuine, firstUsedAt, warnings, unit: idToText("unit", unit) });
+  }
   cli.out.note(report.message, ...warnings.map((it) => `  ${it.subject}: ${it.message}`));
   if (isGenuine) return;
   const advice = {

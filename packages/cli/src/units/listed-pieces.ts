@@ -46,7 +46,8 @@ function matches({ row, record }: ReturnType<typeof listedPiece>, { role, of, st
 }
 
 export async function listPieces(cli: Invocation, filter: Filter, limit: number) {
-  const [{ client }, { role, status = "LIVE", since, until }] = [cli, filter];
+  const { client } = cli;
+  const { role, status = "LIVE", since, until } = filter;
   const pieces: ReturnType<typeof listedPiece>[] = [];
   // A caller without a registered key has no goods.
   const owner = await client.me().catch(() => undefined);

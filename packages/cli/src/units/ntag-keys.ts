@@ -34,8 +34,9 @@ function createSecretFile(path: string, text: string): void {
   try {
     writeFileSync(path, text, { flag: "wx", mode: OWNER_ONLY, flush: true });
   } catch (cause) {
-    if (hasCode(cause, "EEXIST"))
+    if (hasCode(cause, "EEXIST")) {
       throw usageError(`${path} already exists`, "Choose another file name.", cause);
+    }
     throw usageError(`cannot create ${path}`, "Check that the directory exists and is writable.", cause);
   }
 }
@@ -130,10 +131,12 @@ const tapCommand = command("unit ntag tap <file>", {
 }).onSession(async ({ io, out }, file: string, { openLoop = false }: { openLoop?: boolean }) => {
   const { softwareTagSchema, tapSoftwareTag } = await standards();
   const before = fromJson(softwareTagSchema, await readJson(io, file));
-  if (isRejection(before))
+  if (isRejection(before)) {
     throw usageError(`${file} is not a software tag`, "Create one with `touchmark unit ntag create`.");
-  if (openLoop && !before.hasTamperLoop)
+  }
+  if (openLoop && !before.hasTamperLoop) {
     throw usageError(`${file} has no tamper loop`, "Create a tag with --tamper-loop.");
+  }
   const { url, tag } = tapSoftwareTag({ ...before, isLoopOpen: before.isLoopOpen || openLoop });
   writeDurably(file, await tagFileText(tag));
   out.value("url", url);

@@ -41,8 +41,9 @@ const createCommand = taskCommand(createSeals, {
 });
 
 function explainScanError(error: unknown): never {
-  if (error instanceof InputError && error.code === "NOT_GENUINE")
+  if (error instanceof InputError && error.code === "NOT_GENUINE") {
     throw new CliError(error.code, EXIT.notGenuine, error.message, error.advice);
+  }
   if (!(error instanceof ClientError) || error.code !== "OUTCOME_PENDING") throw error;
   const advice = "The item has not been checked. Repeat the scan, or choose another node with --node URL.";
   throw new CliError(error.code, EXIT.pending, "the network did not confirm the scan in time", advice, error);

@@ -80,8 +80,9 @@ export class ThreadFormatter {
   private async threadJson(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
     const { unit: record, height, items } = await readThread(this.api, this.light, unit);
     const parts: Readonly<Record<string, unknown>>[] = [];
-    for (const { unit: part, slot } of await this.partsOf(unit, record, depth))
+    for (const { unit: part, slot } of await this.partsOf(unit, record, depth)) {
       parts.push({ slot, ...(await this.threadJson(part, depth + 1)) });
+    }
     const events = items.map((it) => toJson(threadEntry, it));
     const { serial, status, quality, isVerdictStated } = record;
     return { unit: idToText("unit", unit), height, serial, status, quality, isVerdictStated, events, parts };
@@ -137,12 +138,14 @@ export class ThreadFormatter {
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord?.machine && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
-    for (const it of design?.status === "UNLISTED" ? [] : (design?.confirmedAuthors ?? []))
+    for (const it of design?.status === "UNLISTED" ? [] : (design?.confirmedAuthors ?? [])) {
       authors.push(await passportName(this.client, it));
+    }
     const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
     const parents: Branch[] = [];
-    for (const it of design?.parents ?? [])
+    for (const it of design?.parents ?? []) {
       parents.push({ text: `remix of ${await this.designOf(it.version)}` });
+    }
     const materials: Branch[] = [];
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
     const isDeclared = jobRecord !== undefined && jobRecord.machine === undefined;
@@ -177,8 +180,9 @@ export class ThreadFormatter {
         ...fields
       } = objectOf(shownJson(registry.eventSchema.shape, objectOf(disclosed)["event"] ?? null));
       const values = item.disclosed === undefined ? ["(private)"] : [];
-      for (const [name, value] of Object.entries(withUnits(fields)))
+      for (const [name, value] of Object.entries(withUnits(fields))) {
         if (hasJob || name !== "job") values.push(await this.field(name, value));
+      }
       const text = `${formatTime(textOf(time))}  ${item.kind}  ${values.filter(Boolean).join(", ")}`;
       lines.push({ text });
     }
@@ -188,8 +192,9 @@ export class ThreadFormatter {
   /** Shows participants by name. Digests and nested values appear only in JSON output. */
   private async field(name: string, value: Json): Promise<string> {
     const totals = Array.isArray(value) ? fromJson(meterTotals, value) : undefined;
-    if (totals !== undefined && !isRejection(totals) && totals.length > 0)
+    if (totals !== undefined && !isRejection(totals) && totals.length > 0) {
       return `${name} ${formatTotals(totals)}`;
+    }
     if (Array.isArray(value) || isObject(value) || value === null) return "";
     const text = textOf(value);
     if (text === "" || /^[0-9a-f]{32,}$/.test(text)) return "";
@@ -200,11 +205,9 @@ export class ThreadFormatter {
 
   /** The title of a version, or the serial number of a machine or unit. */
   private async labelOf(text: string): Promise<string | undefined> {
-    const [version, machine, unit] = [
-      idFromText("vers", text),
-      idFromText("mach", text),
-      idFromText("unit", text),
-    ];
+    const version = idFromText("vers", text);
+    const machine = idFromText("mach", text);
+    const unit = idFromText("unit", text);
     if (!isRejection(version)) return await versionTitle(this.client, version);
     if (!isRejection(machine)) return (await this.client.get(publicMachines, machine))?.serial;
     return isRejection(unit) ? undefined : (await this.client.get(publicUnits, unit))?.serial;
@@ -212,7 +215,8 @@ export class ThreadFormatter {
 
   /** Anyone can choose any title, so the id follows it. */
   private async designOf(version: Id<"vers">): Promise<string> {
-    const [title, id] = [await versionTitle(this.client, version), shortId("vers", version)];
+    const title = await versionTitle(this.client, version);
+    const id = shortId("vers", version);
     return title === id ? id : `${title} (${id})`;
   }
 }

@@ -31,14 +31,16 @@ interface LabelFlags extends UnitFlags {
 async function publicUrl(cli: Invocation, product: Product, base: string | undefined): Promise<string> {
   const { session, client } = cli;
   const { id: unit } = product;
-  if (session.channel === undefined)
+  if (session.channel === undefined) {
     return (await import("@touchmark/standards")).unitUrl(base ?? client.api.url, product);
+  }
   return await withInvocation(session.on(undefined), {}, async ({ client: main }) => {
     const id = await disclosureIdIn({ main, channel: client }, { kind: "unit", id: unit });
-    if ((await main.get(disclosures, id)) === undefined)
+    if ((await main.get(disclosures, id)) === undefined) {
       cli.warn(
         `The QR code works once you run \`touchmark channel disclose ${session.channel} ${idToText("unit", unit)}\`.`,
       );
+    }
     return disclosureUrl(base ?? main.api.url, id);
   });
 }
@@ -103,8 +105,9 @@ const passportPageCommand = command("unit passport-page", {
     );
   }
   const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [cli.client.api.url];
-  if (nodes.length > STATIC_NODES_MAX)
+  if (nodes.length > STATIC_NODES_MAX) {
     throw usageError(`got ${nodes.length} nodes`, `Pass --read-from at most ${STATIC_NODES_MAX} times.`);
+  }
   saveOutput(file, staticPassportHtml({ trusted, nodes }));
   cli.done({
     message: "Saved the static passport. Add # and the id of a unit, seal or disclosure to its address.",

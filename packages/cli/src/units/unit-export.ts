@@ -57,18 +57,20 @@ async function exportUntp(cli: Invocation, unit: Id<"unit">, flags: ExportFlags)
   const proof = await exportPassport(api, trusted, { unit }, crypto);
   const input = { proof, trusted, crypto, did, baseUrl: flags.url ?? api.url };
   const issued = await (await loadStandards()).issueCredential(input, signer);
-  if (issued.role === "third party")
+  if (issued.role === "third party") {
     cli.warn("Your key is not that of the unit's maker or designer, and the credential says so.");
+  }
   return { passport: issued.passport, text: issued.jwt, extension: "jwt", fields: issuerFields(issued) };
 }
 
 async function exportAas({ client }: Invocation, unit: Id<"unit">, flags: ExportFlags): Promise<Export> {
   const { street, postcode, city, url: baseUrl = client.api.url } = flags;
-  if (!street || !postcode || !city)
+  if (!street || !postcode || !city) {
     throw usageError(
       "a nameplate needs the maker's address, which is not on the ledger",
       "Pass --street, --postcode and --city.",
     );
+  }
   const { readProvenPassport, nameplateEnvironment } = await loadStandards();
   const passport = await readProvenPassport(new NodePassportSource(client.api, client.light), unit);
   const environment = nameplateEnvironment(passport, { baseUrl, address: { street, postcode, city } });
@@ -101,11 +103,12 @@ const exportCommand = command("unit export <unit>", {
   ],
 }).onRead(async (cli, name: string, flags: ExportFlags) => {
   const { channel } = cli.session;
-  if (channel !== undefined)
+  if (channel !== undefined) {
     throw usageError(
       "a channel's records are private, so its units cannot be exported",
       `Publish a unit with \`touchmark channel disclose ${channel} UNIT\`.`,
     );
+  }
   checkBaseUrl(flags.url);
   const { id } = await findUnit(cli, name, flags);
   const exporter = flags.format === "untp" ? exportUntp : exportAas;
@@ -115,10 +118,11 @@ const exportCommand = command("unit export <unit>", {
   const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
   saveOutput(file, text);
   const { url = cli.client.api.url } = flags;
-  if (isLoopbackUrl(url))
+  if (isLoopbackUrl(url)) {
     cli.warn(
       `The product's id starts with ${url}, which only this computer can reach. Before you share the file, export it again with --url and a public address.`,
     );
+  }
   const warnings = warningCodes(passport);
   cli.done({
     message: `Exported ${serial}.`,

@@ -172,7 +172,7 @@ const showCommand = command("unit show <unit>", {
   const details = full ? undefined : await unlessRestricted(record, cli.client.get(unitDetails, id));
   const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
   const { height } = authenticity;
-  if (cli.session.isJson)
+  if (cli.session.isJson) {
     return cli.out.record({
       authenticity: authenticityJson(authenticity),
       id: idToText("unit", id),
@@ -183,6 +183,7 @@ const showCommand = command("unit show <unit>", {
         (full && toJson(units.value, full)) ??
         (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
     });
+  }
   const found = flags.maker === undefined ? await findSerials(cli.client, text) : undefined;
   const own = found?.items.find((it) => it.record === idToText("unit", id));
   const fields = await unitFields(cli, id, full ?? details ?? record, await describeStock(cli.client, own));
@@ -190,8 +191,9 @@ const showCommand = command("unit show <unit>", {
   cli.out.record(fields);
   const process = (full ?? details) ? await unitProcessLines(cli.client, id) : [];
   if (process.length > 0) cli.out.note("Process", ...process.map((it) => `  ${it}`));
-  if (full === undefined)
+  if (full === undefined) {
     cli.out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
+  }
   cli.out.verification(true);
   if (full ?? details) cli.hint(`unit thread ${idToText("unit", id)}`);
 });
@@ -204,12 +206,14 @@ const verifyCommand = command("unit verify <unit>", {
   flags: [makerOption()],
 }).onSession(async (session, text: string, flags: UnitFlags) => {
   // With --maker, the argument is a serial number, whatever it looks like.
-  if (flags.maker === undefined && isDisclosureArgument(text))
+  if (flags.maker === undefined && isDisclosureArgument(text)) {
     return requireVouched(printDisclosure(session, await openDisclosure(session, text)));
+  }
   const exact = flags.maker === undefined ? parseSubject(text) : undefined;
   // For a full id, a missing genesis or a failing node is a result ("unverified"), not an error.
-  if (exact !== undefined && (await session.trusted()) === undefined)
+  if (exact !== undefined && (await session.trusted()) === undefined) {
     return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
+  }
   await withInvocation(session, session.readFlags, async (cli) => {
     const item = await showBatchItem(cli, text, flags);
     if (item !== undefined) return requireGenuine(item);

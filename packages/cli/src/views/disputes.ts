@@ -63,11 +63,12 @@ function chooseKind(kinds: readonly Kind[], name: string | undefined, record: st
   const byId = kinds.filter(
     (it) => isId && record.startsWith(`${recordFieldOf(it.task)?.control.entity.idKind}1`),
   );
-  if (byId.length > 1)
+  if (byId.length > 1) {
     throw usageError(
       `${record} fits several kinds of dispute`,
       `Add ${byId.map((it) => `--kind ${it.name}`).join(" or ")}.`,
     );
+  }
   return byId[0] ?? kinds.find((it) => it.name === DEFAULT_DISPUTE_KIND);
 }
 
@@ -76,13 +77,15 @@ function wordsOf(command: Command, flags: readonly Option[], { name, parser }: K
   return flags.flatMap((option) => {
     const values: readonly unknown[] = [command.getOptionValue(option.attributeName()) ?? []].flat();
     const own = parser.options.find((it) => it.long === option.long);
-    if (values.length > 0 && own === undefined)
+    if (values.length > 0 && own === undefined) {
       throw usageError(
         `${option.long} does not apply to the kind "${name}"`,
         "Leave it out, or choose another --kind.",
       );
-    if (values.length > 1 && own?.parseArg !== collect)
+    }
+    if (values.length > 1 && own?.parseArg !== collect) {
       throw usageError(`${option.long} is given twice`, `The kind "${name}" takes one value.`);
+    }
     return values.map((it) => (it === true ? `${option.long}` : `${option.long}=${it}`));
   });
 }
@@ -126,9 +129,10 @@ export async function addDisputeCommands(
           error instanceof InputError &&
           named === undefined &&
           error.field === recordFieldOf(kind.task)?.name
-        )
+        ) {
           error.advice =
             `${error.advice}\nFor another kind of dispute, add --kind ${offered.map((it) => it.name).join("|")}.`.trim();
+        }
         throw error;
       }
     });

@@ -38,10 +38,11 @@ export const addLabelCommand = command("production label <goods...>", {
 }).onRead(async (cli, goods: readonly string[], flags: PrintFlags) => {
   const format = flags.format ?? (flags.out?.toLowerCase().endsWith(".zpl") ? "zpl" : "pdf");
   const { out: file = `labels.${format}`, serial: serials, barcode, url } = flags;
-  if (cli.session.channel !== undefined)
+  if (cli.session.channel !== undefined) {
     cli.warn(
       "Only members of the channel can open these labels. `touchmark unit label` links to a disclosure.",
     );
+  }
   const { bytes, count } = await printLabels(cli.client, {
     goods,
     serials,

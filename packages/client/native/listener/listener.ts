@@ -65,13 +65,15 @@ export class Listener {
 
   /** Call this before a body is sent. Only text counts, because many responses can share one buffer. */
   onSend(response: ServerResponse, source: string, body: unknown): void {
-    if (typeof body === "string" && body.length > this.smallBodyBytes)
+    if (typeof body === "string" && body.length > this.smallBodyBytes) {
       this.unsent.add(response, source, body.length);
+    }
   }
 
   /** Open connections keep the certificate with which they started. A port without TLS stays without it. */
   setCertificate(tls: TlsFiles): void {
-    if (this.server instanceof process.getBuiltinModule("node:https").Server)
+    if (this.server instanceof process.getBuiltinModule("node:https").Server) {
       this.server.setSecureContext({ ...tls, ...TLS_OPTIONS });
+    }
   }
 }

@@ -139,7 +139,8 @@ export class Scheduler {
   /** Runs `work` at the payer's expense. Rejects with RATE_LIMITED if a turn does not come in time. */
   async run<T>(payer: Payer, work: () => T | Promise<T>, clientShare = this.clientShare): Promise<T> {
     const name = `${payer.group} ${payer.id}`;
-    const [group, caller] = [this.budgetOf(payer.group), this.budgetOf(name)];
+    const group = this.budgetOf(payer.group);
+    const caller = this.budgetOf(name);
     const share = payer.group === "local" ? 1 : clientShare;
     const job: Job = {
       isDone: false,
@@ -228,10 +229,11 @@ export class Scheduler {
     let wakeAt = Number.POSITIVE_INFINITY;
     for (const [name, queue] of this.queues) {
       const { group, caller, turns } = queue;
-      while (turns[0] !== undefined && turns[0].expiresAt <= now)
+      while (turns[0] !== undefined && turns[0].expiresAt <= now) {
         turns
           .shift()
           ?.reject(new Problem("RATE_LIMITED", "The request was queued for too long.", RETRY_AFTER));
+      }
       const isBlocked = this.isAtCapacity(queue);
       const readyAt = isBlocked ? Number.POSITIVE_INFINITY : Math.max(group.readyAt, caller.readyAt);
       isOverShare ||= turns.length > 0 && !isBlocked && readyAt > now;

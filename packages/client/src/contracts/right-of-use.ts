@@ -101,13 +101,15 @@ function provenRecord<K, V>(
 ) {
   const entry = verifyProofFile(trusted, file, crypto);
   const expected = toJson(space.key, key);
-  if (entry.space === space.name && space.name === rightsOfUse.name && entry.key !== expected)
+  if (entry.space === space.name && space.name === rightsOfUse.name && entry.key !== expected) {
     throw denied(
       `the file is for ${String(entry.key)}, not for ${String(expected)}`,
       "Check which unit you named, or ask the customer for this unit's file.",
     );
-  if (entry.space !== space.name || entry.key !== expected)
+  }
+  if (entry.space !== space.name || entry.key !== expected) {
     throw unproven(`it proves another record than ${String(expected)}`);
+  }
   const record = entry.record === undefined ? undefined : fromJson(space.value, entry.record);
   if (isRejection(record)) throw unproven(`${record}`);
   return { record, height: entry.height };
@@ -125,22 +127,25 @@ export function verifyRightOfUse(
   const renew = "Ask the customer for a new file.";
   if (right === undefined) throw denied(`nobody has a right to use ${idToText("unit", unit)}`, renew);
   if (height < minHeight) throw denied(`the file is from height ${height}, before ${minHeight}`, renew);
-  if (now > right.until)
+  if (now > right.until) {
     throw denied(
       `the right of use expired at ${timeToText(right.until)}`,
       "The customer must add funds to the contract and export a new file.",
     );
+  }
   if (challenge === undefined) return { ...right, height };
   const answer = "Export the file again with this challenge.";
   if (file["holder"] === undefined) throw denied("the file answers no challenge", answer);
   const holder = provenRecord(trusted, crypto, file["holder"], participants, right.holder);
   // Otherwise a key that the holder replaced long ago could answer for a new right.
-  if (holder.record === undefined || holder.height < height)
+  if (holder.record === undefined || holder.height < height) {
     throw unproven("the holder's key is out of date");
+  }
   const signature = fromJson(signatureSchema, file["signature"]);
   const message = challengeDigestOf(trusted.chainId, crypto, unit, challenge);
   const item = { algorithm: "ed25519", publicKey: holder.record.key, message } as const;
-  if (isRejection(signature) || !crypto.verifier.verify({ ...item, signature }))
+  if (isRejection(signature) || !crypto.verifier.verify({ ...item, signature })) {
     throw denied("the holder has not signed this challenge", answer);
+  }
   return { ...right, height };
 }

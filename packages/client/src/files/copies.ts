@@ -25,7 +25,7 @@ export async function waitForCopies(
   const { timer = systemTimer, signal = new AbortController().signal } = options;
   const { timeoutMs = TIMEOUT_BASE_MS + size / SLOWEST_BYTES_PER_MS } = options;
   const retries = new Retries(options);
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const found = await api.fileCopies(id, { signal }).catch((error: unknown) => retries.after(error));
     if (found === undefined) continue;
     retries.reset();

@@ -58,8 +58,9 @@ async function* verifiedChunks(
     if (offset < file.size) yield chunk;
     else last = chunk;
   }
-  if (!equalBytes(hash.digest(), file.digest))
+  if (!equalBytes(hash.digest(), file.digest)) {
     throw new ContentError("FILE_CORRUPT", idToText("file", file.id), `downloaded from ${api.url}`);
+  }
   if (last !== undefined) yield last;
 }
 
@@ -71,7 +72,7 @@ async function* resumedChunks(
   options: TransferOptions,
 ): AsyncGenerator<Uint8Array> {
   const retries = new Retries(options);
-  for (let offset = from; offset < size; ) {
+  for (let offset = from; offset < size;) {
     try {
       for await (const chunk of responseChunks(api, id, offset, options.signal)) {
         offset += chunk.length;

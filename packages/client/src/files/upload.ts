@@ -27,8 +27,9 @@ export async function uploadFile(
 ): Promise<void> {
   const { chainId, signer, signal, onProgress, hasher = portableHasher } = options;
   const name = idToText("file", file.id);
-  if (source.size !== file.size)
+  if (source.size !== file.size) {
     throw new ContentError("FILE_CHANGED", name, `expected ${file.size} bytes, got ${source.size}`);
+  }
   const retries = new Retries(options);
   let furthest = 0;
   let hasRestarted = false;
@@ -56,7 +57,7 @@ export async function uploadFile(
     return false;
   }
 
-  for (let stalls = 0; stalls < STALLS_MAX; ) {
+  for (let stalls = 0; stalls < STALLS_MAX;) {
     try {
       if (await sendRest()) return;
       stalls++;

@@ -204,10 +204,12 @@ export class GenesisDraft {
     if (isRejection(parsed)) throw invalid(`${parsed}`);
     const draft = new GenesisDraft(parsed.body);
     const required = draft.requiredSignatures();
-    if (required.length !== parsed.proofs.length)
+    if (required.length !== parsed.proofs.length) {
       throw invalid(`expected ${required.length} signatures, found ${parsed.proofs.length}`);
-    for (const [at, { key: of }] of required.entries())
+    }
+    for (const [at, { key: of }] of required.entries()) {
       draft.proofs.set(bytesToKey(of), parsed.proofs[at] ?? UNSIGNED);
+    }
     return draft;
   }
 
@@ -253,8 +255,9 @@ export class GenesisDraft {
   }
 
   putValidator(validatorKey: Uint8Array, participant: Uint8Array, encryptionKey?: Uint8Array): void {
-    if (!this.body.participants.some((it) => equalBytes(it.key, participant)))
+    if (!this.body.participants.some((it) => equalBytes(it.key, participant))) {
       throw invalid("add the participant before adding its validator");
+    }
     this.body = {
       ...this.body,
       validators: upsert(this.body.validators, { key: validatorKey, participant, encryptionKey }),

@@ -155,12 +155,15 @@ export class Api extends LightApi {
       final: this.createSender("final", combineSubmissions),
     };
     if (credentials === undefined) return;
-    if ("apiKey" in credentials) this.#apiKey = credentials.apiKey;
-    else if ("tokens" in credentials) this.#authorizer = new Authorizer(credentials.tokens);
-    else
+    if ("apiKey" in credentials) {
+      this.#apiKey = credentials.apiKey;
+    } else if ("tokens" in credentials) {
+      this.#authorizer = new Authorizer(credentials.tokens);
+    } else {
       this.#authorizer = new Authorizer(async () =>
         bytesToHex((await this.signIn(credentials.signer)).token),
       );
+    }
   }
 
   /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
@@ -199,8 +202,9 @@ export class Api extends LightApi {
   ): Promise<BatchResponse> {
     const body = transactions.map((it) => it.bytes);
     const result = await this.call(submitBatch, { body, wait, timeoutMs: this.waitTimeoutMs, signal });
-    if (result.transactions.length !== transactions.length)
+    if (result.transactions.length !== transactions.length) {
       throw this.malformed("expected one result per transaction");
+    }
     return result;
   }
 

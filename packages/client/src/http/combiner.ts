@@ -40,8 +40,9 @@ export class Combiner {
   async submit(bytes: Uint8Array, signal: AbortSignal | undefined): Promise<SubmitResponse> {
     this.inProgress++;
     try {
-      if (this.inProgress <= IMMEDIATE_MAX && this.queue.length === 0)
+      if (this.inProgress <= IMMEDIATE_MAX && this.queue.length === 0) {
         return await this.transport.sendOne(bytes, signal);
+      }
       return await new Promise((resolve, reject) => this.enqueue({ bytes, signal, resolve, reject }));
     } finally {
       this.inProgress--;
@@ -69,9 +70,10 @@ export class Combiner {
   /** Returns the other callers. */
   private rejectAborted(callers: Iterable<Caller>): readonly Caller[] {
     const remaining: Caller[] = [];
-    for (const caller of callers)
+    for (const caller of callers) {
       if (caller.signal?.aborted) caller.reject(new ClientError("ABORTED", this.transport.url));
       else remaining.push(caller);
+    }
     return remaining;
   }
 

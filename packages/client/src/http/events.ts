@@ -84,8 +84,9 @@ class FeedTracker {
       position === undefined ||
       position.height !== event.height ||
       (id !== undefined && id !== event.cursor)
-    )
+    ) {
       throw new SseError(`invalid event cursor ${event.cursor}`);
+    }
     const previous = this.position;
     if (previous !== undefined && !isAfter(position, previous)) return undefined;
     // The first event of a block has index 1.
@@ -107,8 +108,9 @@ class FeedTracker {
       previous !== undefined &&
       !isWithheld &&
       (position.height === previous.height || position.index !== 0)
-    )
+    ) {
       throw this.gap(cursor);
+    }
     this.advance(position, cursor);
   }
 

@@ -298,8 +298,9 @@ export class LightApi {
     if (type !== PROBLEM_TYPE) {
       await discard(response);
       // An error in another format probably comes from a proxy. Treat 5xx and 429 as retryable.
-      if (status < 500 && status !== 429)
+      if (status < 500 && status !== 429) {
         return this.malformed(`status ${status} with content type ${describeType(type)}`);
+      }
       return new ApiError(
         { code: "GATEWAY", status, title: `status ${status}`, detail: this.url },
         retryAfterMs,
@@ -307,8 +308,9 @@ export class LightApi {
     }
     const details = parseProblemDetails(await this.readJson(open, ERROR_BYTES_MAX), status);
     if (details === undefined) return this.malformed(`status ${status}`);
-    if (this.ledgerVersion >= LEDGER_VERSION || !LACKING_STATUSES.includes(status))
+    if (this.ledgerVersion >= LEDGER_VERSION || !LACKING_STATUSES.includes(status)) {
       return new ApiError(details, retryAfterMs);
+    }
     const note = `The chain is still at ledger version ${this.ledgerVersion}, which may lack what this client asked for.`;
     return new ApiError({ ...details, detail: `${details.detail ?? ""} ${note}`.trim() }, retryAfterMs);
   }

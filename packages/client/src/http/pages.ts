@@ -42,8 +42,9 @@ export async function* eachPage<Item, Cursor>(
     const { items, next }: CursorPage<Item, Cursor> = await withinRateLimit(() => read(cursor));
     yield items.slice(0, itemsMax - count);
     count += items.length;
-    if (next !== undefined && seen.has(next))
+    if (next !== undefined && seen.has(next)) {
       throw new InputError("the node sent the same page twice", "Use another node.", "PAGE_REPEATED");
+    }
     if (next !== undefined) seen.add(next);
     cursor = next;
   } while (cursor !== undefined && count < itemsMax);

@@ -13,8 +13,9 @@ const HASHED_TUPLES = Object.values({
 /** It leaves variants as they are, because operations, events and Merkle proofs are variants. */
 function withoutUnknownFields(shape: Shape, json: unknown): unknown {
   if (shape.kind === "optional") return withoutUnknownFields(shape.of, json);
-  if (Array.isArray(json))
+  if (Array.isArray(json)) {
     return shape.kind === "list" ? json.map((it) => withoutUnknownFields(shape.of, it)) : json;
+  }
   if (shape.kind !== "tuple" || typeof json !== "object" || json === null) return json;
   if (HASHED_TUPLES.some((names) => names.every((it) => it in shape.fields))) return json;
   const values = new Map(Object.entries(json));

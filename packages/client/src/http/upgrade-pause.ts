@@ -48,7 +48,8 @@ export class UpgradePause {
 
   /** Undefined if no upgrade is scheduled. */
   announce(inMs: number | undefined): void {
-    const [before, dueAt] = [this.#dueAt, inMs === undefined ? undefined : Date.now() + inMs];
+    const before = this.#dueAt;
+    const dueAt = inMs === undefined ? undefined : Date.now() + inMs;
     // Each response gives a slightly different time.
     if (Math.abs((dueAt ?? 0) - (before ?? 0)) < UPGRADE_PAUSE_MS_MAX / 2) return;
     this.#dueAt = dueAt;

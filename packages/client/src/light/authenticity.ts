@@ -157,12 +157,12 @@ export function isTap(challenge: ChipChallenge | undefined): boolean {
 }
 
 export type AuthenticitySubject =
-  | { readonly unit: Id<"unit"> }
-  | { readonly seal: Id<"seal">; readonly challenge?: ChipChallenge };
+  { readonly unit: Id<"unit"> } | { readonly seal: Id<"seal">; readonly challenge?: ChipChallenge };
 
 /** Undefined unless the text is the id of a unit or a seal. */
 export function parseSubject(id: string): AuthenticitySubject | undefined {
-  const [unit, seal] = [idFromText("unit", id), idFromText("seal", id)];
+  const unit = idFromText("unit", id);
+  const seal = idFromText("seal", id);
   if (!isRejection(unit)) return { unit };
   return isRejection(seal) ? undefined : { seal };
 }
@@ -350,25 +350,28 @@ class AuthenticityCheck {
 
   private recallReasons(): readonly AuthenticityReason[] {
     return [...this.recalls.values()].filter(isUnrepaired).map(({ id, record, isInPart, decision }) => {
-      if (record.cause !== "recall")
+      if (record.cause !== "recall") {
         return reasonOf(
           CAUSE_CODES[record.cause],
           idToText("rcll", id),
           record.cause === "block" ? undefined : describeReport(record, decision),
         );
+      }
       return reasonOf(isInPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), record.reason);
     });
   }
 
   private checked(isPresent: boolean): readonly string[] {
     if (!this.isComplete) return [];
-    if ("batch" in this.subject)
+    if ("batch" in this.subject) {
       return ["Recalls and blocks of the whole batch, and of what it was made from"];
-    if ("piece" in this.subject)
+    }
+    if ("piece" in this.subject) {
       return [
         "That the label belongs to this batch, and whether the piece was written off by its serial number",
         "Recalls and blocks of the lots that have held the piece, and of what it was made from",
       ];
+    }
     const presence = isTap(this.challenge)
       ? "Presence: the seal's tag produced this link, and nobody used it or a later one before"
       : "Presence: the seal's chip answered a new challenge";
@@ -432,8 +435,9 @@ class AuthenticityCheck {
     this.checkFlag(unit, name);
     // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
-    for (const code of unit.partProblems)
+    for (const code of unit.partProblems) {
       if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, "In an installed part");
+    }
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";
@@ -448,9 +452,11 @@ class AuthenticityCheck {
     const slots = (await this.read(sealSlots, id)) ?? [];
     for (const { seal } of slots) if (!this.seals.has(idToText("seal", seal))) await this.checkSeal(seal);
     if (slots.length === 0 && unsealedSlots.length === 0) this.add("NO_SEAL", name);
-    const [identifyingSlot, slot] = [slots[0]?.slot, this.sealRecord?.slot];
-    if (identifyingSlot !== undefined && slot !== undefined && slot !== identifyingSlot)
+    const identifyingSlot = slots[0]?.slot;
+    const slot = this.sealRecord?.slot;
+    if (identifyingSlot !== undefined && slot !== undefined && slot !== identifyingSlot) {
       this.furtherSeal = { slot, identifyingSlot };
+    }
     return unit;
   }
 
@@ -502,7 +508,7 @@ class AuthenticityCheck {
     subjects: readonly RecallSubject[],
   ): Promise<void> {
     const onPending = () => this.add("RECALLS_PENDING", idToText("unit", unit));
-    for (const subject of subjects)
+    for (const subject of subjects) {
       for await (const recall of openRecallsOn(this.readerInOrder(), subject, onPending)) {
         const name = idToText("rcll", recall.id);
         const isMarked = subject.kind === "unit" || this.recalls.has(name);
@@ -514,6 +520,7 @@ class AuthenticityCheck {
         const isForPart = isMarked && remedy?.kind === "repair";
         this.recalls.set(name, isForPart ? { ...finding, isInPart: true } : { ...finding, remedy });
       }
+    }
     this.backlogSince = (await this.read(recallBacklog, SINGLETON_KEY))?.since;
   }
 
@@ -542,8 +549,9 @@ class AuthenticityCheck {
 
   private async prove<K, V>(space: Keyspace<K, V>, key: K, since?: number): Promise<Proven<V>> {
     const { light, challenge, options } = this;
-    if (++this.counts.entries > options.maxEntries)
+    if (++this.counts.entries > options.maxEntries) {
       this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${options.maxEntries} records`);
+    }
     if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
     const minHeight = since ?? (challenge?.kind === "executed" ? challenge.height : undefined);

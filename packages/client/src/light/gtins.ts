@@ -83,8 +83,9 @@ export async function findBatchByGtin(
   if (subject === undefined) return undefined;
   const get: GtinSource["get"] = async (space, key) => (await source.read(space, key)).value;
   const assignment = await lotGtin({ get }, batchOf(subject)).catch(ignoreDenial);
-  if (assignment?.gtin !== link.gtin || (link.batch ?? assignment.batch) !== assignment.batch)
+  if (assignment?.gtin !== link.gtin || (link.batch ?? assignment.batch) !== assignment.batch) {
     return undefined;
+  }
   const item = await proveBatchItem(source, subject).catch((error: unknown) => {
     if (error instanceof ApiError && error.code === "PIECE_NOT_FOUND") return undefined;
     throw error;
@@ -127,10 +128,13 @@ async function readGtinProduct(
   );
   const versions = [...new Map(lists.flat().map((it) => [bytesToKey(it), it])).values()];
   const recalls: GtinProduct["recalls"][number][] = [];
-  for (const id of versions)
-    for await (const { record } of openRecallsOn(get, { kind: "product", id }))
-      if (!record.isByOtherMaker || brands.some((it) => equalBytes(it, record.issuer)))
+  for (const id of versions) {
+    for await (const { record } of openRecallsOn(get, { kind: "product", id })) {
+      if (!record.isByOtherMaker || brands.some((it) => equalBytes(it, record.issuer))) {
         recalls.push({ issuer: await provenName(chain, get, record.issuer), reason: record.reason });
+      }
+    }
+  }
   return { gtin, brand: await provenName(chain, get, prefix.holder), versions, recalls };
 }
 

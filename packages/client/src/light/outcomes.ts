@@ -68,8 +68,9 @@ export async function proveReceiptSummary(
   });
   if (response === undefined) return undefined;
   const { receipt, index, receiptCount, siblings, header, anchor } = response;
-  if (receipt.kind !== "transaction" || !equalBytes(receipt.cause, txid))
+  if (receipt.kind !== "transaction" || !equalBytes(receipt.cause, txid)) {
     throw light.unproven("got the receipt of a different transaction");
+  }
   await verifyHeaders(light, [header], anchor);
   const items = [receiptDigest(light.chain, catalog, receipt)];
   verifyReceipts(light, header, { count: receiptCount, first: index, items, siblings });
@@ -82,10 +83,12 @@ function headersWithout(light: LightClient, { blocks, txids }: TxidsProofRespons
   return blocks.map(({ header, txidCount }): LedgerHeader => {
     const own = txids.slice(offset, offset + txidCount);
     offset += txidCount;
-    if (!equalBytes(txidsDigest(light.chain, own), header.txidsDigest))
+    if (!equalBytes(txidsDigest(light.chain, own), header.txidsDigest)) {
       throw light.unproven(`the txids do not match the block at height ${header.height}`);
-    if (own.some((it) => equalBytes(it, txid)))
+    }
+    if (own.some((it) => equalBytes(it, txid))) {
       throw light.unproven(`the node has no receipt for a transaction at height ${header.height}`);
+    }
     return header;
   });
 }

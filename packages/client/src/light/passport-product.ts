@@ -446,7 +446,7 @@ class ProductReader {
   /** Reads one generation at a time, so that a node and a proof file are asked for the same entries. */
   private async lineage(): Promise<readonly PassportDesign[]> {
     let found: readonly Id<"vers">[] = [];
-    for (let generation = [this.unit.version]; generation.length > 0; ) {
+    for (let generation = [this.unit.version]; generation.length > 0;) {
       const versions = await Promise.all(generation.map((id) => this.require(designVersions, id)));
       const parents = versions.flatMap((it) => it.parents).map((it) => it.version);
       const known = found.length;
@@ -575,8 +575,9 @@ class ProductReader {
     const simple = Object.entries(toJson(threadEventSchema, disclosed.event) ?? {}).filter(
       ([, value]) => typeof value !== "object",
     );
-    if (isEvent(disclosed.event, ...EVENTS_WITH_TOTALS))
+    if (isEvent(disclosed.event, ...EVENTS_WITH_TOTALS)) {
       simple.push(["totals", formatTotals(disclosed.event.totals)]);
+    }
     const named = simple.map(async ([name, value]) => {
       const account = PARTY_FIELDS.includes(name) ? idFromText("acct", `${value}`) : undefined;
       const isParty = account !== undefined && !isRejection(account);

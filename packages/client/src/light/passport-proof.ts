@@ -112,7 +112,8 @@ export async function exportPassport(
   if (failure !== undefined) throw failure;
   if (product?.design.image !== undefined) await source.file(product.design.image, FILE_BYTES_MAX);
   await source.retry(() => light.readHead());
-  const [first, last] = [heads[0], heads.at(-1)];
+  const first = heads[0];
+  const last = heads.at(-1);
   if (first === undefined || last === undefined) throw light.unproven("the state has no ledger head");
   const changes = await fetchSetChanges(api, last.finality.epoch);
   const fields = { format: FORMAT, chainId: trusted.chainId, subject: subjectToText(subject), first, last };
@@ -161,8 +162,9 @@ function parse<T>(schema: Schema<T>, json: unknown): T {
 function checkVersion(entries: readonly ProofResponse[]): void {
   const key = storeKey(versions, SINGLETON_KEY);
   const proof = entries.find((it) => equalBytes(it.key, key));
-  if (proof === undefined || entries.some((it) => it.height > proof.height))
+  if (proof === undefined || entries.some((it) => it.height > proof.height)) {
     throw unproven("it does not prove the ledger version of its entries");
+  }
   requireKnownVersion(proof.value && decodeEntry(versions, proof.value));
 }
 
@@ -216,13 +218,16 @@ export class PassportProof implements PassportSource {
       parseContents(json);
     const parsed = parsePassportSubject(subject);
     if (format !== FORMAT || parsed === undefined) throw unproven(`its format is not ${FORMAT}`);
-    if (chainId !== trusted.chainId)
+    if (chainId !== trusted.chainId) {
       throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
-    if (entries.some((it) => it.height > last.height))
+    }
+    if (entries.some((it) => it.height > last.height)) {
       throw unproven(`an entry is after height ${last.height}`);
+    }
     this.head = verifyOffline(trusted, { changes, head: first, entries: [...entries, last] }, crypto);
-    if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX)
+    if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX) {
       throw unproven("its entries are from different times");
+    }
     checkVersion(entries);
     this.chain = { chainId, hasher: crypto.hasher };
     this.subject = parsed;
@@ -250,8 +255,9 @@ export class PassportProof implements PassportSource {
       unit === undefined ||
       items.length !== unit.seq ||
       verifyThread(this.chain, unit, items) !== undefined
-    )
+    ) {
       throw unproven("the events do not match the unit's hash");
+    }
     return { unit, height, items };
   }
 

@@ -80,9 +80,11 @@ export async function readPassport(
     const history = await readHistory(source, subject, asParty).catch(record);
     const viewer = asParty ? source.viewer : undefined;
     authenticity = await verifyAuthenticity({ read, viewer }, history?.subject ?? withoutPresence(subject));
-    if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
+    if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND")) {
       failure = undefined;
-    else request = history?.item;
+    } else {
+      request = history?.item;
+    }
   }
   let product: Product | undefined;
   if (failure === undefined && request !== undefined) {
@@ -113,8 +115,9 @@ async function readHistory(source: PassportSource, subject: AuthenticitySubject,
   const id = await unitOf(source, subject);
   // The authenticity check reads one entry at a time, and will find these two in the cache.
   const [proven] = id ? await Promise.all([source.read(publicUnits, id), source.read(sealSlots, id)]) : [];
-  if (id === undefined || proven?.value === undefined)
+  if (id === undefined || proven?.value === undefined) {
     return { subject: withoutPresence(subject), item: undefined };
+  }
   const { value: unit, time } = proven;
   // N-820: the proven entry decides whether there must be a digital thread, whatever the node answers.
   const thread =

@@ -39,7 +39,8 @@ export interface BatchItem {
 /** The piece or batch that a token, an id or a passport's address names. */
 export function batchSubjectIn(text: string): BatchSubject | undefined {
   const id = tokenInGs1Data(text) ?? text.split(/[/#=]/).at(-1) ?? "";
-  const [piece, batch] = [parseToken(id), idFromText("lot", id)];
+  const piece = parseToken(id);
+  const batch = idFromText("lot", id);
   if (piece !== undefined) return { piece };
   return isRejection(batch) ? undefined : { batch };
 }
@@ -60,15 +61,18 @@ async function provePiece(source: PieceSource, token: PieceToken, { root }: Batc
   if (
     root === undefined ||
     !verifyPieces(hasher, root, { first: position, pieces: [{ secret, serial }], siblings })
-  )
+  ) {
     throw new ClientError("UNPROVEN", batches.name, "the piece does not belong to the batch");
+  }
   // The node chose the key, so the page itself must show that it is this piece's.
   const { value: page } = await source.read(piecePages, key);
-  if (page === undefined || page.first !== pageStart(position) || !equalBytes(page.batch, token.batch))
+  if (page === undefined || page.first !== pageStart(position) || !equalBytes(page.batch, token.batch)) {
     throw new ClientError("UNPROVEN", piecePages.name, "the page does not have the piece");
+  }
   if (page.root === undefined) return { serial, lot: token.batch, isVoid: false };
-  if (label === undefined || !verifyLabel(hasher, page.root, position, label))
+  if (label === undefined || !verifyLabel(hasher, page.root, position, label)) {
     throw new ClientError("STALE", piecePages.name, "the state of the label does not match its page");
+  }
   return { serial, lot: label.lot, isVoid: label.isVoid };
 }
 

@@ -74,8 +74,9 @@ export function compareProcess(
   return steps.map((step): StepResult => {
     if (step.by === "machine") return machineResult(step, steps, records.job);
     const isFinal = step === finalInspection;
-    if (isFinal && (unit.quality === "FAIL" || unit.quality === "CONCESSION"))
+    if (isFinal && (unit.quality === "FAIL" || unit.quality === "CONCESSION")) {
       return { step, status: "failed", ...lastInspector(events ?? []) };
+    }
     if (events === undefined) return { step, status: "hidden" };
     const candidates = recordsOf(step, events, unit.maker, isFinal).filter((it) => !used.has(it.at));
     const previous = Math.max(-1, ...used);
@@ -99,8 +100,9 @@ function machineResult(
   const { machine, stepsDone } = job;
   if (machine === undefined || stepsDone?.includes(step.name) === false) return { step, status: "missing" };
   const signer = { kind: "machine", id: machine } as const;
-  if (stepsDone === undefined)
+  if (stepsDone === undefined) {
     return { step, status: "done", signer, isOrderHidden: steps[1]?.by === "machine" };
+  }
   const earlier = steps.slice(0, steps.indexOf(step));
   const isEarly = earlier.some((it) => stepsDone.indexOf(it.name) > stepsDone.indexOf(step.name));
   return { step, status: isEarly ? "reordered" : "done", signer };
@@ -143,15 +145,18 @@ function recordsOf(
       )
     : -1;
   return events.flatMap(({ kind, disclosed }, at) => {
-    if (at < changed || !isEventName(kind, by === "service" ? "service.recorded" : "job.inspected"))
+    if (at < changed || !isEventName(kind, by === "service" ? "service.recorded" : "job.inspected")) {
       return [];
+    }
     const event = disclosed?.event;
-    if (isEvent(event, "service.recorded"))
+    if (isEvent(event, "service.recorded")) {
       return event.summary.split(":")[0] === name ? { at, by: event.organisation } : [];
-    if (isEvent(event, "job.inspected"))
+    }
+    if (isEvent(event, "job.inspected")) {
       return event.verdict === "PASS" && !equalBytes(event.inspector, maker)
         ? { at, by: event.inspector }
         : [];
+    }
     return { at };
   });
 }

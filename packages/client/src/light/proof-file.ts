@@ -126,8 +126,9 @@ export function verifyOffline(
 ): LedgerHeader {
   const set = new TrustedSet(trusted, crypto);
   for (const entry of [head, ...entries.toSorted((a, b) => a.height - b.height)]) {
-    if (entry.height < head.height)
+    if (entry.height < head.height) {
       throw unproven(`an entry of height ${entry.height} is before ${head.height}`);
+    }
     const followed = followSetChanges(set, changes, entry.finality.epoch);
     const verified = isRejection(followed) ? followed : set.verifyEntry(entry);
     if (isRejection(verified)) throw offlineError(SUBJECT, verified);

@@ -14,12 +14,14 @@ const kindNumber: Pick<Schema<number>, "read"> = {
 
 export function digestOfEvent(light: LightClient, proven: ProvenEvent): Digest {
   if (proven.kind === "withheld") return proven.digest;
-  if (proven.kind === "disclosed")
+  if (proven.kind === "disclosed") {
     return eventDigest(light.chain, proven.salt, encode(registry.eventSchema, proven.event));
+  }
   // Custom events may be skipped, so a node must not be able to pass off another event as one.
   const number = decodeFirst(kindNumber, proven.bytes);
-  if (isRejection(number) || !isCustomNumber(number))
+  if (isRejection(number) || !isCustomNumber(number)) {
     throw light.unproven("an event is marked as custom, but belongs to no custom module");
+  }
   return eventDigest(light.chain, proven.salt, proven.bytes);
 }
 

@@ -52,7 +52,7 @@ export async function* openRecallsOn(
     if (mark === undefined) continue;
     const record = await read(recalls, mark.recall);
     if (record === undefined) throw new ClientError("UNPROVEN", recalls.name, "a counted recall is missing");
-    if (record.status === "OPEN")
+    if (record.status === "OPEN") {
       yield {
         id: mark.recall,
         record,
@@ -60,5 +60,6 @@ export async function* openRecallsOn(
         decision: mark.decision,
         mayContain: mark.mayContain,
       };
+    }
   }
 }

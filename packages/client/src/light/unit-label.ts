@@ -17,7 +17,8 @@ export interface UnitLabel {
 }
 
 /** In tenths of a millimetre, so that the label prints at 70 × 36 mm. */
-const [WIDTH, HEIGHT] = [700, 360];
+const WIDTH = 700;
+const HEIGHT = 360;
 const TEXT_X = HEIGHT;
 const TEXT_WIDTH = WIDTH - TEXT_X - 24;
 /** The blank margin that a QR scanner needs, in modules. */
@@ -52,10 +53,11 @@ export function pageUrl(base: string, id: string): string {
 
 export function designTitle({ id, record, metadata }: PassportDesign): string {
   const { part } = record;
-  if (part !== undefined)
+  if (part !== undefined) {
     return part.name === "" || part.name === part.number
       ? partLabel(part)
       : `${partLabel(part)} ${part.name}`;
+  }
   return metadata?.title ?? (record.status === "UNLISTED" ? UNLISTED_PART_TITLE : shortId("vers", id));
 }
 
@@ -123,7 +125,8 @@ function textBlocks(
 
 export function labelSvg({ url, title, serial, maker }: UnitLabel): string {
   const { path, size } = qrPath(url);
-  const [bold, monospace] = [' font-weight="bold"', ' font-family="monospace"'];
+  const bold = ' font-weight="bold"';
+  const monospace = ' font-family="monospace"';
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH / 10}mm" height="${HEIGHT / 10}mm" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="Helvetica, Arial, sans-serif">
 <title>${escapeXml(`${title}, serial number ${serial}`)}</title>
 <rect width="${WIDTH}" height="${HEIGHT}" fill="#fff"/>

@@ -92,7 +92,8 @@ export async function readUsage(get: Get, unit: Id<"unit">, version: Id<"vers">)
     get(servicePlans, version),
   ]);
   if (details === undefined) throw inconsistent();
-  const [chain, plan] = [await readChain(get, details, own), planOfUnit(declared, details)];
+  const chain = await readChain(get, details, own);
+  const plan = planOfUnit(declared, details);
   const meters = meterStatuses(chain, plan);
   if (meters.some((it) => it.total < 0)) throw inconsistent();
   return { plan, chain, meters, faults: faultsOf(chain, plan) };

@@ -55,7 +55,8 @@ function taker<T>(items: readonly T[]): (count: number) => readonly T[] {
 
 /** Checks a page against its headers, which the caller has verified. */
 function verifyPage(light: LightClient, page: EventsProofResponse, start: Position) {
-  const [takeReceipts, takeEvents] = [taker(page.receipts), taker(page.events)];
+  const takeReceipts = taker(page.receipts);
+  const takeEvents = taker(page.events);
   const items: Item[] = [];
   let next = start;
   for (const { header, receiptCount, included, siblings } of page.blocks) {
@@ -94,8 +95,9 @@ class VerifiedFeed {
   constructor(options: VerifiedFeedOptions) {
     this.options = options;
     this.cursor = options.from === undefined ? undefined : parseCursor(options.from);
-    if (options.from !== undefined && this.cursor === undefined)
+    if (options.from !== undefined && this.cursor === undefined) {
       throw new ClientError("CURSOR_INVALID", options.from);
+    }
     this.next = this.cursor && startOf(Math.max(1, this.cursor.height));
   }
 
@@ -114,8 +116,9 @@ class VerifiedFeed {
       return event === undefined ? [] : [{ cursor: `${origin.height}.${index}`, ...origin, event }];
     });
     const withheld = unseen.filter((it) => it.proven.kind === "withheld").length;
-    if (withheld > 0 && onWithheld === undefined)
+    if (withheld > 0 && onWithheld === undefined) {
       throw new ClientError("EVENTS_WITHHELD", api.url, `${withheld}`);
+    }
     if (withheld > 0) onWithheld?.(withheld);
     this.next = next;
     this.isAtEnd = next.height > latest.height && light.isFresh(latest.time);
@@ -143,7 +146,9 @@ export async function* readVerifiedEvents(
   const { apis, signal = new AbortController().signal, retryTimer = systemTimer } = options;
   const nodes = apis.map((api) => ({ api, light: new LightClient(api, trusted, options.light) }));
   const feed = new VerifiedFeed(options);
-  let [attempt, failures, lasting] = [0, 0, 0];
+  let attempt = 0;
+  let failures = 0;
+  let lasting = 0;
   while (!signal.aborted) {
     const node = nodes[attempt % nodes.length];
     if (node === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");

@@ -95,19 +95,21 @@ export function admitChipRecord(
   ledgerCounter: number,
 ): ChipRecord {
   const { uid, secret, profile, algorithm } = known ?? loaded;
-  if (loaded.secret !== secret || loaded.profile !== profile || loaded.algorithm !== algorithm)
+  if (loaded.secret !== secret || loaded.profile !== profile || loaded.algorithm !== algorithm) {
     throw new InputError(
       `another chip with the UID ${uid} is already stored`,
       "One of the two is a fake. To use this file, delete the stored chip first.",
       "DUPLICATE",
     );
+  }
   const counter = Math.max(loaded.counter, known?.counter ?? 0);
-  if (profile === "counter" && counter < ledgerCounter)
+  if (profile === "counter" && counter < ledgerCounter) {
     throw new InputError(
       `chip ${uid} is an old copy: its counter is ${counter}, but the ledger has accepted ${ledgerCounter}`,
       "Another copy of this chip is in use, and scanning this one could mark the seal as cloned. Ask for the current file, and do not accept the item without it.",
       "NOT_GENUINE",
     );
+  }
   return { ...loaded, counter, isOpened: loaded.isOpened || known?.isOpened === true };
 }
 

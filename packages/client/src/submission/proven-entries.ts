@@ -17,8 +17,9 @@ export async function readProvenEntries({ api, light, signal }: ProofReader, wan
   for (const [index, key] of wanted.entries()) {
     const proof = proofs[index];
     if (proof === undefined || proofs.length > wanted.length) throw light.unproven("wrong number of proofs");
-    if (proof.height < minHeight)
+    if (proof.height < minHeight) {
       throw new ClientError("STALE", api.url, `got height ${proof.height}, expected at least ${minHeight}`);
+    }
     if (equalBytes(key, HEAD_KEY)) light.requireFresh((await light.verifyHead(proof)).header.time);
     else await light.verify(key, proof);
   }

@@ -101,7 +101,8 @@ function usualKeys(account: Id<"acct">): readonly Uint8Array[] {
 }
 
 function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | undefined {
-  const [payer, validators] = [payerOf(state, sender), state.get(validatorSet, SINGLETON_KEY)];
+  const payer = payerOf(state, sender);
+  const validators = state.get(validatorSet, SINGLETON_KEY);
   if (payer === undefined || validators === undefined) return undefined;
   const { account } = payer;
   const allowance = allowanceOf(state, payer, sender);

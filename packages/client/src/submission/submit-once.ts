@@ -64,7 +64,8 @@ export async function submitOnce(
       if (!isSafeToSignAgain(outcome)) return { ...outcome, isResent: true };
     }
     const transaction = await sign(ops);
-    if (await outbox.replace(key, stored, { fingerprint, bytes: transaction.bytes }))
+    if (await outbox.replace(key, stored, { fingerprint, bytes: transaction.bytes })) {
       return { ...(await submitter.submit(transaction, options)), isResent: false };
+    }
   }
 }

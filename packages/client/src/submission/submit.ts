@@ -170,7 +170,8 @@ export class Submitter {
     const { transaction, wait, signal } = submission;
     const f = copies === undefined ? 0 : this.f;
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
-    let [failures, denials] = [0, 0];
+    let failures = 0;
+    let denials = 0;
     let cause: Error | undefined;
     const overBudget = new Set<Node>();
     for (let at = 0; !signal.aborted && denials < nodes.length; at = (at + 1) % nodes.length) {
@@ -194,8 +195,9 @@ export class Submitter {
       if (isOverBudget(attempt)) overBudget.add(node);
       else overBudget.delete(node);
       // A minority of the nodes cannot end the retries, and every node is tried first.
-      if (2 * overBudget.size > nodes.length && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length))
+      if (2 * overBudget.size > nodes.length && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length)) {
         throw await budgetError(must([...overBudget][0], "a node"), submission);
+      }
       if (denials < nodes.length) await this.backOff(submission, failures, error);
     }
     throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
@@ -258,8 +260,9 @@ async function sendTo(node: Node, submission: Submission): Promise<Attempt> {
     return (await prove(node, submission).catch(expectedError).then(outcomeOnly)) ?? claim;
   }
   const { txid, status: kind, height, failure } = claim;
-  if (kind === "received" || node.light === undefined)
+  if (kind === "received" || node.light === undefined) {
     return { kind, txid, code: failure?.code, title: failure?.title, height, isVerified: false };
+  }
   return (await prove(node, submission)) ?? node.light.unproven(`no proof of the outcome "${kind}"`);
 }
 

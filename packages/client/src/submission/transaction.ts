@@ -198,8 +198,9 @@ export function defectOf(bytes: Uint8Array): Defect | undefined {
   const decoded = decodeTransaction(schema, portableHasher, bytes);
   // A newer node may understand bytes that this client cannot decode.
   if (isRejection(decoded)) return undefined;
-  if (!isSigned(decoded, bytes))
+  if (!isSigned(decoded, bytes)) {
     return { code: "BAD_SIGNATURE", title: "The signature does not match the sender's key" };
+  }
   if (decoded.validUntil <= addNanos(decoded.at, PARAMETERS.window.max)) return undefined;
   const title = `A transaction may be valid for at most ${PARAMETERS.window.max / SECOND} seconds`;
   return { code: "VALID_TOO_LONG", title };

@@ -42,8 +42,9 @@ export function parseDigitalLinkPath(url: string): DigitalLink {
   const [, digits, variant, batch, serial] = (path.length <= URI_CHARACTERS_MAX && PATH.exec(path)) || [];
   if (digits === undefined) throw invalid("the path is not a supported GS1 Digital Link");
   const gtin = normalizeGtin(digits);
-  if (gtin === undefined)
+  if (gtin === undefined) {
     throw invalid("the GTIN must have 8, 12, 13 or 14 digits and a correct check digit");
+  }
   // The ledger has no variants, so a valid one is ignored.
   decodeQualifier("variant", variant);
   return {

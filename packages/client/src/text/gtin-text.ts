@@ -16,8 +16,9 @@ export function parseGtin(text: string): string {
   if (gtin !== undefined) return gtin;
   const body = text.slice(0, -1);
   const checkDigit = gtinCheckDigit(body);
-  if (!/[0-9]$/.test(text) || normalizeGtin(`${body}${checkDigit}`) === undefined)
+  if (!/[0-9]$/.test(text) || normalizeGtin(`${body}${checkDigit}`) === undefined) {
     throw new InputError(`${JSON.stringify(text)} is not a GTIN`, "A GTIN has 8, 12, 13 or 14 digits.");
+  }
   throw new InputError(
     `GTIN ${text} has the check digit ${text.slice(-1)}, expected ${checkDigit}`,
     "Compare all its digits with the barcode or your GS1 records.",
@@ -55,10 +56,11 @@ export function parseGtinReference(
 export function serialAfter(first: string, offset: number): string {
   if (offset === 0) return first;
   const [, stem, digits] = /^(.*?)(?<![0-9])([0-9]+)$/.exec(first) ?? [];
-  if (digits === undefined)
+  if (digits === undefined) {
     throw new InputError(
       `the serial number ${JSON.stringify(first)} does not end in a number`,
       "For several units, give the first serial number of a series, such as SN0001.",
     );
+  }
   return `${stem}${`${BigInt(digits) + BigInt(offset)}`.padStart(digits.length, "0")}`;
 }

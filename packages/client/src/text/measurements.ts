@@ -168,7 +168,8 @@ export function measurementIn(measurement: Measurement, unit: string): number {
 export function nearestMeasurementIn(measurement: Measurement, unit: string) {
   const family = familyOf(unit);
   const isCount = measurement.unit === "" && family === undefined;
-  const [from, to] = [sizeOf(isCount ? wholeUnitOf(unit) : measurement.unit), sizeOf(unit)];
+  const from = sizeOf(isCount ? wholeUnitOf(unit) : measurement.unit);
+  const to = sizeOf(unit);
   const exponent = exponentBetween(from.unit, to.unit);
   if (exponent === undefined) {
     const units = family === undefined ? wholeUnitOf(unit) : Object.keys(family).join(", ");

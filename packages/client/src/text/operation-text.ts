@@ -202,7 +202,7 @@ export function opFromTexts(
   nowMs: number,
 ): Result<Op, OperationTextCode> {
   const operation = registry.operations.find((it) => it.name === name);
-  if (operation === undefined)
+  if (operation === undefined) {
     return reject("OPERATION_UNKNOWN", {
       name,
       ...suggest(
@@ -210,6 +210,7 @@ export function opFromTexts(
         registry.operations.map((it) => it.name),
       ),
     });
+  }
   const known = Object.keys(operation.fields);
   const unknown = Object.keys(texts).find((field) => !known.includes(field));
   if (unknown !== undefined) return reject("FIELD_UNKNOWN", { name: unknown, ...suggest(unknown, known) });

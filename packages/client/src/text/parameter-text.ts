@@ -27,8 +27,9 @@ export function parseParameter(
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
-  if (text === "default")
+  if (text === "default") {
     return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
+  }
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined

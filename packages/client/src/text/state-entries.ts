@@ -49,8 +49,9 @@ export function parseEntryKey(text: string): Uint8Array | undefined {
   }
   const [, account = "", currency = ""] = BALANCE.exec(text) ?? [];
   const id = idFromText("acct", account);
-  if (!isRejection(id))
+  if (!isRejection(id)) {
     return CURRENCY.test(currency) ? storeKey(balances, { account: id, currency }) : undefined;
+  }
   if (RAW.test(text)) return hexToBytes(text);
   return CURRENCY.test(text) ? storeKey(currencies, text) : undefined;
 }

@@ -108,9 +108,11 @@ export class Complaints {
     // One stall delays several heights in quick succession, and counts once.
     const last = this.slowHeights.at(-1)?.at;
     const isNewStall = isLate && (last === undefined || state.now - last > 2n * inclusionDelay);
-    if (isNewStall && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
+    if (isNewStall && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay))) {
       this.onSlowHeight(maxTime(SLOW_WINDOW * baseDelay, EXTENDED_WINDOW * inclusionDelay));
-    else if (!isLate && resetsAfterFastHeight) this.slowHeights = [];
+    } else if (!isLate && resetsAfterFastHeight) {
+      this.slowHeights = [];
+    }
     this.forgetResolved();
     this.lastDelivery = state.now;
   }

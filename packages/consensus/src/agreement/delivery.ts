@@ -113,13 +113,15 @@ export class Delivery {
       );
     }
     const evaluation = this.context.open.evaluate(open);
-    if (evaluation.kind === "invalid")
+    if (evaluation.kind === "invalid") {
       return this.halt(
         `The committed cut at height ${height} violates ${evaluation.reason}. More than f validators may be faulty.`,
       );
+    }
     if (evaluation.kind === "needsBatches") this.context.requests.batchesOfBlock(height, evaluation.ids);
-    if (evaluation.kind === "needsBodies")
+    if (evaluation.kind === "needsBodies") {
       this.context.requests.bodies(evaluation.records, () => [], 0n, true);
+    }
     if (evaluation.kind !== "ready") return false;
     this.deliver(open, evaluation.point);
     return true;

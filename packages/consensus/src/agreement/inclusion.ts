@@ -148,8 +148,9 @@ export class Inclusion {
     this.version++;
     const { state, lanes } = this.context;
     const length = minTime(state.now - this.lastProposalAt, PAUSE_MAX);
-    if (length > this.delay / 4n)
+    if (length > this.delay / 4n) {
       this.pauses = [...this.pauses, { length, endedAt: state.now }].slice(-PAUSES_MAX);
+    }
     this.lastProposalAt = state.now;
     state.rosterAt(cut.height).forEach((key, i) => {
       const tip = cut.tips[i];
@@ -221,13 +222,14 @@ export class Inclusion {
     const isCached =
       cached?.lanes === lanes.version && cached.offers === this.version && cached.roster === state.roster;
     const next = isCached ? cached.at : this.earliestUnoffered();
-    if (!isCached)
+    if (!isCached) {
       this.nextOfferCache = {
         lanes: lanes.version,
         offers: this.version,
         roster: state.roster,
         at: next,
       };
+    }
     if (next === undefined) return undefined;
     // Leave a gap between offers, so that one message lists several batches. Otherwise every heartbeat during
     // an outage would produce its own offer.

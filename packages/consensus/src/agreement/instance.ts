@@ -145,8 +145,9 @@ export class Instances {
 
   /** P-7: keeps the heights whose FINAL was restored from the WAL, or replay would sign them again. */
   forgetBetween(lower: number, upper: number): void {
-    for (const [known, { hasSentFinal }] of this.byHeight)
+    for (const [known, { hasSentFinal }] of this.byHeight) {
       if (known > lower && known < upper && !hasSentFinal) this.byHeight.delete(known);
+    }
   }
 
   clear(): void {
@@ -290,8 +291,9 @@ export class Certificates {
   highestBelow(view: number): PrepareCertificate | undefined {
     let highest: PrepareCertificate | undefined;
     for (const certificate of this.byView.values()) {
-      if (certificate.view < view && (highest === undefined || certificate.view > highest.view))
+      if (certificate.view < view && (highest === undefined || certificate.view > highest.view)) {
         highest = certificate;
+      }
     }
     return highest;
   }

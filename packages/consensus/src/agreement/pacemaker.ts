@@ -203,7 +203,8 @@ export class Pacemaker {
 
   private get isCheckExpensive(): boolean {
     const { state, lanes } = this.context;
-    let [batches, sightings] = [0, 0];
+    let batches = 0;
+    let sightings = 0;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined) continue;
@@ -241,8 +242,9 @@ export class Pacemaker {
     const candidate = open.candidate(height, digest);
     if (candidate === undefined) return NO_PROSPECT;
     // f + 1 lanes sighted a transaction whose body is missing. Assume that it needs a block.
-    if (!("cut" in candidate))
+    if (!("cut" in candidate)) {
       return candidate.length > 0 ? { isUseful: true, until: candidate } : NO_PROSPECT;
+    }
     const { point, tipsAdvance } = candidate;
     open.discard(point);
     if (isPermanentlyUseful(state, point, tipsAdvance)) return { isUseful: true, until: "delivery" };

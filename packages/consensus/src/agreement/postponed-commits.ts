@@ -36,8 +36,9 @@ export class PostponedCommits {
   add(commit: Vote): void {
     const { now, out, params } = this.context.state;
     this.endWait();
-    for (const height of this.unsent.keys())
+    for (const height of this.unsent.keys()) {
       if (height < commit.height - params.window) this.unsent.delete(height);
+    }
     const delay = params.batchingDelay / DELAY_DIVISOR;
     if (delay > 0n) this.waiting = { height: commit.height, until: Nanos.of(now + delay) };
     if (delay > 0n && this.mayPostpone(commit)) this.unsent.set(commit.height, commit);
@@ -69,8 +70,9 @@ export class PostponedCommits {
   tick(): void {
     const { now, highestFinalHeight } = this.context.state;
     const { waiting } = this;
-    if (waiting !== undefined && (now >= waiting.until || waiting.height <= highestFinalHeight))
+    if (waiting !== undefined && (now >= waiting.until || waiting.height <= highestFinalHeight)) {
       this.endWait();
+    }
   }
 
   private endWait(): void {

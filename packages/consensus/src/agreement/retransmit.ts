@@ -86,8 +86,9 @@ export class Resend {
     state.batching.refresh();
     for (const [peer, { at }] of this.lastResponses) if (at <= before) this.lastResponses.delete(peer);
     // Votes at final heights are obsolete. The WAL can hold thousands of them after a restart.
-    for (const [key, { height }] of this.votes)
+    for (const [key, { height }] of this.votes) {
       if (height <= state.highestFinalHeight) this.votes.delete(key);
+    }
     // A follower always retransmits its latest certificate, because peers respond with any newer one.
     const isQuiet = state.self !== undefined && state.viewActive && this.votes.size === 0 && !isBusy();
     if (isQuiet && !this.isNewEpoch) return false;
@@ -111,14 +112,17 @@ export class Resend {
     const finality = state.newestFinality;
     if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
     if (state.observing) return;
-    if (!state.viewActive && this.context.views.ownViewChange !== undefined)
+    if (!state.viewActive && this.context.views.ownViewChange !== undefined) {
       state.out.broadcast(this.context.views.ownViewChange);
+    }
     const { ownNewView } = this.context.views;
     // After a final height in this view, a quorum has the NEW-VIEW, and sends it to any validator without it.
-    if (repeatsNewView && ownNewView?.view === state.view && finality?.view !== state.view)
+    if (repeatsNewView && ownNewView?.view === state.view && finality?.view !== state.view) {
       state.out.broadcast(ownNewView);
-    if (this.newestBatch !== undefined && isResent("batch"))
+    }
+    if (this.newestBatch !== undefined && isResent("batch")) {
       state.out.broadcast({ kind: "batch", batch: this.newestBatch });
+    }
   }
 
   /** P-15: another program may have signed a FINAL before a rollback. Such votes would halt the others again. */
@@ -233,8 +237,9 @@ export class Stragglers {
       this.awaited = undefined;
       return;
     }
-    if (this.awaited?.height !== instance.height)
+    if (this.awaited?.height !== instance.height) {
       this.awaited = { height: instance.height, sendAt: now + params.fetchAfter + batching.extension };
+    }
     if (now < this.awaited.sendAt) return;
     this.awaited.sendAt = now + params.resendInterval;
     this.sendCertificates(instance);

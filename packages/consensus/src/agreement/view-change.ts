@@ -218,8 +218,9 @@ export function chooseForView(viewChanges: readonly ViewChange[]): ViewChoice {
 export function highestFinality(viewChanges: readonly ViewChange[]): FinalityCertificate | undefined {
   let highest: FinalityCertificate | undefined;
   for (const { finality } of viewChanges) {
-    if (finality !== undefined && (highest === undefined || finality.height > highest.height))
+    if (finality !== undefined && (highest === undefined || finality.height > highest.height)) {
       highest = finality;
+    }
   }
   return highest;
 }

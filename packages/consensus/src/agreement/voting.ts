@@ -102,13 +102,15 @@ export class Voting {
     const instance = this.context.instances.at(height);
     if (instance.committed !== undefined) return;
     instance.committed = message;
-    if (height > this.context.state.delivered.height && this.context.open.find(digest) === undefined)
+    if (height > this.context.state.delivered.height && this.context.open.find(digest) === undefined) {
       this.context.requests.cut(height, digest, [from]);
+    }
   }
 
   adoptCertificate(certificate: PrepareCertificate): void {
-    if (certificate.epoch !== this.context.state.committee.epoch || !this.isBuffered(certificate.height))
+    if (certificate.epoch !== this.context.state.committee.epoch || !this.isBuffered(certificate.height)) {
       return;
+    }
     const instance = this.context.instances.at(certificate.height);
     if (!instance.certificates.add(certificate)) return;
     if (this.context.open.find(certificate.digest) === undefined) {
@@ -273,7 +275,8 @@ export class Voting {
   }
 
   private persistCut(cut: Cut, digest: Digest): void {
-    const [key, open] = [bytesToKey(digest), this.context.open.find(digest)];
+    const key = bytesToKey(digest);
+    const open = this.context.open.find(digest);
     if (open !== undefined) open.isPersisted = true;
     if (this.persisted.has(key)) return;
     this.persisted.set(key, cut.height);
@@ -324,7 +327,8 @@ export class Voting {
   }
 
   forgetFinal(height: Height): void {
-    for (const [key, persistedHeight] of this.persisted)
+    for (const [key, persistedHeight] of this.persisted) {
       if (persistedHeight <= height) this.persisted.delete(key);
+    }
   }
 }

@@ -27,8 +27,9 @@ export class Carriers {
     else record.carriers.push(lane);
     if (!counts) return undefined;
     record.carrierCount++;
-    if (record.lowestTimestamp === undefined || timestamp < record.lowestTimestamp)
+    if (record.lowestTimestamp === undefined || timestamp < record.lowestTimestamp) {
       record.lowestTimestamp = timestamp;
+    }
     const isShared = record.carrierCount === this.state.committee.f + 1;
     if (isShared) this.widelyCarried.push(record);
     return isShared;
@@ -36,8 +37,9 @@ export class Carriers {
 
   /** E-1: a new committee changes which lanes count, and possibly f. */
   recount(): void {
-    for (const record of this.carried)
+    for (const record of this.carried) {
       record.carrierCount = (record.carriers ?? []).filter((lane) => this.counts(lane)).length;
+    }
     this.widelyCarried = this.carried.filter(({ carrierCount }) => carrierCount > this.state.committee.f);
   }
 

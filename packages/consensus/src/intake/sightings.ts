@@ -221,8 +221,9 @@ export class Sightings {
   }
 
   private noteUncovered(record: TransactionRecord, timestamp: bigint, settledUntil: bigint): void {
-    if (record.uncoveredAt !== undefined || record.orderedAt !== undefined || timestamp <= settledUntil)
+    if (record.uncoveredAt !== undefined || record.orderedAt !== undefined || timestamp <= settledUntil) {
       return;
+    }
     record.uncoveredAt = timestamp;
     this.uncovered.push(record);
     record.refCount++;

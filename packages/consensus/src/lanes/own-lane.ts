@@ -155,8 +155,9 @@ export class OwnLane {
     let head = maxTime(maxTime(now, foreignHead), this.last);
     if (until !== undefined) head = minTime(head, until);
     // The head must stay below the sightings that did not fit in this batch.
-    if (firstExcluded !== undefined && firstExcluded.timestamp <= head)
+    if (firstExcluded !== undefined && firstExcluded.timestamp <= head) {
       head = Nanos.of(firstExcluded.timestamp - 1n);
+    }
     if (head <= this.head) return undefined;
     this.ready.splice(0, included.length);
     const sightings = included.map((it) => ({ txid: it.record.txid, timestamp: it.timestamp }));

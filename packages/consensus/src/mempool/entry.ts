@@ -80,8 +80,9 @@ export class Arrival<Body> {
     const { entry, earlier } = this;
     this.queue?.remove(this);
     if (entry.arrival === this) entry.arrival = earlier;
-    for (let it = entry.arrival; it !== undefined; it = it.earlier)
+    for (let it = entry.arrival; it !== undefined; it = it.earlier) {
       if (it.earlier === this) it.earlier = earlier;
+    }
   }
 }
 

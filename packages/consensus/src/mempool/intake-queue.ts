@@ -122,8 +122,9 @@ export class IntakeQueue<Body> {
   /** When the rate limit next allows a queued transaction from an unknown sender. */
   get nextUnknownAt(): bigint | undefined {
     let next: bigint | undefined;
-    for (const { queue, nextAt } of this.unknown.values())
+    for (const { queue, nextAt } of this.unknown.values()) {
       if (queue.items.size > 0 && (next === undefined || nextAt < next)) next = nextAt;
+    }
     return next;
   }
 

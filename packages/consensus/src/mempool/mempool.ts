@@ -118,10 +118,11 @@ export class Mempool<Body> {
   ): void {
     const since = this.ports.elapsed();
     const submission: Submission<Body> = { client, since, arrivals: [], results: [], pending: 0, onResults };
-    for (const it of transactions)
+    for (const it of transactions) {
       submission.results.push(
         typeof it === "string" ? { status: "rejected", code: it } : this.submitOne(it, submission),
       );
+    }
     this.bundler.flush();
     submission.pending = submission.arrivals.length;
     if (submission.pending === 0) this.respond(submission);
@@ -166,8 +167,12 @@ export class Mempool<Body> {
     for (const transaction of transactions) {
       const key = bytesToKey(transaction.txid);
       const known = this.entries.get(key);
-      if (known !== undefined && (isHeld(known) || known.isVerifying || countArrivals(known, isSamePeer) > 0))
+      if (
+        known !== undefined &&
+        (isHeld(known) || known.isVerifying || countArrivals(known, isSamePeer) > 0)
+      ) {
         continue;
+      }
       const queue = this.queue.forPeer(name, this.ports.accepts(transaction.sender));
       if (queue !== undefined) queue.push(new Arrival(known ?? this.createEntry(key, transaction), from));
     }
@@ -337,7 +342,8 @@ export class Mempool<Body> {
   private takeTurns(now: bigint): readonly Entry<Body>[] {
     const entries: Entry<Body>[] = [];
     let available = this.submissions.size === 0 ? 0 : this.inFlight.available(now);
-    let [hasUnknown, hasLight] = [true, true];
+    let hasUnknown = true;
+    let hasLight = true;
     while (this.canVerify) {
       // Unknown senders go first, or a queue that is never empty would starve them.
       const unknown: Arrival<Body> | undefined = hasUnknown ? this.queue.takeUnknown(now) : undefined;
@@ -461,8 +467,9 @@ export class Mempool<Body> {
   private gossip(entry: Entry<Body>, at: Nanos): void {
     const { gossipUntil } = entry;
     entry.gossipUntil = undefined;
-    if (gossipUntil !== undefined && mayBeSighted(gossipUntil, at, this.params))
+    if (gossipUntil !== undefined && mayBeSighted(gossipUntil, at, this.params)) {
       this.bundler.add(entry.body, entry.bytes);
+    }
   }
 
   private setResults(entry: Entry<Body>, result: SubmitResult): void {

@@ -122,8 +122,9 @@ export class Cursor {
   private enterBatch(step: LaneStep, { records, timestamps }: SightedBatch, pass: Pass): void {
     for (let i = 0; i < records.length; i++) {
       // O-2: skip timestamps that are too old to count. No later cut will count them either.
-      if ((timestamps[i] ?? 0n) > pass.ignoredUpTo)
+      if ((timestamps[i] ?? 0n) > pass.ignoredUpTo) {
         this.enterOne(step, must(records[i], "record"), timestamps, i, pass);
+      }
     }
   }
 

@@ -256,7 +256,8 @@ export class Extender {
     departures: readonly Departure[],
     live: Int32Array,
   ): void {
-    const [before, after] = [this.ignoredUpTo(from.horizon), this.ignoredUpTo(horizon)];
+    const before = this.ignoredUpTo(from.horizon);
+    const after = this.ignoredUpTo(horizon);
     step.departures = departures;
     for (const departure of departures) this.cursor.depart(departure, live, before);
     for (const { lane } of step.lanes) {

@@ -157,7 +157,8 @@ export class Ranking {
 function compareTimestamps(a: BigUint64Array, b: BigUint64Array): number {
   const longer = Math.max(a.length, b.length);
   for (let i = 0; i < longer; i++) {
-    const [x, y] = [a[i] ?? NO_TIMESTAMP, b[i] ?? NO_TIMESTAMP];
+    const x = a[i] ?? NO_TIMESTAMP;
+    const y = b[i] ?? NO_TIMESTAMP;
     if (x !== y) return x < y ? -1 : 1;
   }
   return 0;
@@ -204,7 +205,8 @@ function mergeRuns(
 ): void {
   const middle = Math.min(start + width, from.length);
   const end = Math.min(middle + width, from.length);
-  let [left, right] = [start, middle];
+  let left = start;
+  let right = middle;
   for (let at = start; at < end; at++) {
     const a = from[left] ?? 0;
     const b = from[right] ?? 0;

@@ -107,8 +107,9 @@ export class Remembered {
   *completeChunks(): Iterable<PackedChunk> {
     for (let at = this.chunks.length - 1; at >= 0; at--) {
       const chunk = this.chunks[at]?.chunk;
-      if (chunk !== undefined && (at < this.chunks.length - 1 || chunk.length >= CHUNK_ENTRIES_MIN))
+      if (chunk !== undefined && (at < this.chunks.length - 1 || chunk.length >= CHUNK_ENTRIES_MIN)) {
         yield chunk;
+      }
     }
   }
 
@@ -122,7 +123,7 @@ export class Remembered {
   }
 
   private free(entriesMax: number): void {
-    for (let freed = 0; freed < entriesMax; ) {
+    for (let freed = 0; freed < entriesMax;) {
       const next = this.expired.pop();
       if (next === undefined) return;
       this.index.remove(next.id);

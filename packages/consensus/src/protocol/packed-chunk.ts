@@ -57,7 +57,8 @@ export class PackedChunk {
     const length = this.length + other.length;
     const header = new Writer();
     header.listLength(length);
-    const [first, second] = [this.bytes.subarray(this.start), other.bytes.subarray(other.start)];
+    const first = this.bytes.subarray(this.start);
+    const second = other.bytes.subarray(other.start);
     const bytes = new Uint8Array(header.offset + first.length + second.length);
     bytes.set(header.finish());
     bytes.set(first, bytes.length - second.length - first.length);
@@ -85,8 +86,9 @@ export class PackedChunk {
   /** The position in `bytes` of an entry's txid. */
   txidOffset(index: number): number {
     const { bytes, start } = this;
-    if (bytes.length === start + this.length * ENTRY_BYTES_MAX)
+    if (bytes.length === start + this.length * ENTRY_BYTES_MAX) {
       return start + index * ENTRY_BYTES_MAX + TXID_OFFSET;
+    }
     let at = start;
     for (let i = 0; i < index; i++) at += TIME_OFFSET + integerBytes(bytes[at + TIME_OFFSET] ?? 0);
     return at + TXID_OFFSET;

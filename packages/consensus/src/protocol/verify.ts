@@ -275,15 +275,18 @@ class SignatureCollector {
     const digest = finalVoteDigest(this.chain, certificate);
     if (recovery === undefined) return this.signersOf(committee, signers, digest);
     const endsEpoch = certificate.nextValidatorsHash !== undefined;
-    if (!endsEpoch || certificate.view !== undefined || recovery.keys.length !== signers.length)
+    if (!endsEpoch || certificate.view !== undefined || recovery.keys.length !== signers.length) {
       return reject("CERTIFICATE_MISMATCH", { height });
+    }
     const isPinned = this.chain.forks?.some((it) => equalBytes(it, digest)) === true;
-    if (signers.length < committee.quorum && !isPinned)
+    if (signers.length < committee.quorum && !isPinned) {
       return reject("SHORT_QUORUM", { got: signers.length });
+    }
     const vote = recoveryVoteDigest(this.chain, "precommit", recovery.round, certificate);
     for (const [i, { validator, signature }] of signers.entries()) {
-      if (validator <= (signers[i - 1]?.validator ?? -1))
+      if (validator <= (signers[i - 1]?.validator ?? -1)) {
         return reject("SIGNERS_NOT_ASCENDING", { validator });
+      }
       if (!committee.isIndex(validator)) return reject("UNKNOWN_VALIDATOR", { index: validator });
       const { key, endorsement } = must(recovery.keys[i], "a key for each signer");
       this.signed(committee.keyOf(validator), endorsementDigest(this.chain, key), endorsement);
@@ -377,8 +380,9 @@ class SignatureCollector {
       const failure = this.laterFinality(committee, change.finality);
       if (failure !== undefined) return failure;
       const { epoch } = change.finality;
-      if (epoch === Epoch.max || !namesNextSet(this.chain, change.finality, change.validators))
+      if (epoch === Epoch.max || !namesNextSet(this.chain, change.finality, change.validators)) {
         return reject("CERTIFICATE_MISMATCH", { epoch });
+      }
       if (isSameSet(committee.keys, change.validators)) return reject("CERTIFICATE_MISMATCH", { epoch });
       committee = new Committee(Epoch.of(epoch + 1), change.validators);
     }

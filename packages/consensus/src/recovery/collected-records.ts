@@ -91,8 +91,13 @@ export class CollectedRecords {
     const decisions = new Map<number, Decision>();
     for (const certificate of valid) {
       const { height, digest } = signedPartOf(certificate);
-      if (recoveryCut === undefined || certificate === manifest || !isOmittedBy(recoveryCut, height, digest))
+      if (
+        recoveryCut === undefined ||
+        certificate === manifest ||
+        !isOmittedBy(recoveryCut, height, digest)
+      ) {
         decisions.set(height, { digest, certificate });
+      }
     }
     this.addAncestors(decisions, after);
     return decisions;

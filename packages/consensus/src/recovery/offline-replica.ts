@@ -200,8 +200,9 @@ export class OfflineReplica {
     for (;;) {
       const evaluation = open.evaluate(cut);
       // The replica halts with a diagnosis when it tries to deliver an invalid cut.
-      if (evaluation.kind !== "needsBodies")
+      if (evaluation.kind !== "needsBodies") {
         return evaluation.kind === "ready" || evaluation.kind === "invalid";
+      }
       const found = evaluation.records.flatMap((record) => {
         const body = this.collected.body(record.txid) ?? this.host.storedBody?.(record.txid);
         return body === undefined ? [] : { record, body };
@@ -224,8 +225,9 @@ export class OfflineReplica {
     const queue = [...effects];
     for (const effect of queue) {
       if (effect.kind === "halt") this.diagnosis = effect.diagnosis;
-      if (effect.kind === "persist" && effect.record.kind === "checkpoint")
+      if (effect.kind === "persist" && effect.record.kind === "checkpoint") {
         this.checkpoint = effect.record.checkpoint;
+      }
       const result = this.resultOf(effect);
       if (result === undefined) continue;
       const executed = { ...result, admission: NO_ADMISSION };

@@ -12,10 +12,12 @@ export interface Fork {
 
 function findShapeDefect(path: string, actual: unknown, standard: unknown): string | undefined {
   if (standard === undefined) return `exports the unknown rule ${path}`;
-  if (typeof actual !== typeof standard)
+  if (typeof actual !== typeof standard) {
     return `must export ${path} with the type ${typeof standard}, got ${typeof actual}. Start from a copy of RULES`;
+  }
   if (typeof standard !== "object" || Array.isArray(standard)) return undefined;
-  const [given, expected] = [Object(actual), Object(standard)];
+  const given = Object(actual);
+  const expected = Object(standard);
   return Object.keys({ ...expected, ...given })
     .map((key) => findShapeDefect(`${path}.${key}`, given[key], expected[key]))
     .find((it) => it !== undefined);
@@ -24,8 +26,9 @@ function findShapeDefect(path: string, actual: unknown, standard: unknown): stri
 /** An upgrade lists only what it changes. */
 function findChangeDefect(path: string, actual: unknown, allowed: unknown): string | undefined {
   if (allowed === undefined) return `exports ${path}, which is unknown or cannot change in an upgrade`;
-  if (typeof actual !== typeof allowed)
+  if (typeof actual !== typeof allowed) {
     return `must export ${path} with the type ${typeof allowed}, got ${typeof actual}`;
+  }
   if (typeof allowed !== "object") return undefined;
   return Object.entries(Object(actual))
     .map(([key, value]) => findChangeDefect(`${path}.${key}`, value, Object(allowed)[key]))
@@ -59,9 +62,11 @@ function findUpgradesDefect({ upgrades }: Rules): string | undefined {
     params: defaultParams,
   };
   for (const [i, upgrade] of upgrades.entries()) {
-    const [path, previous] = [`rules.upgrades[${i}]`, upgrades[i - 1]?.version ?? 1];
-    if (!Number.isInteger(upgrade?.version) || upgrade.version <= previous)
+    const path = `rules.upgrades[${i}]`;
+    const previous = upgrades[i - 1]?.version ?? 1;
+    if (!Number.isInteger(upgrade?.version) || upgrade.version <= previous) {
       return `must export ${path}.version as an integer above ${previous}, got ${upgrade?.version}`;
+    }
     const defect = findChangeDefect(path, upgrade, allowed) ?? findParamsDefect(`${path}.params`, upgrade);
     if (defect !== undefined) return defect;
   }

@@ -160,12 +160,14 @@ export class Inbox {
   private receiveOther(from: PeerKey, message: Verified): void {
     switch (message.kind) {
       case "preprepare":
-        if (this.checkSenderProgress(from, message.cut.height, message.view))
+        if (this.checkSenderProgress(from, message.cut.height, message.view)) {
           this.context.voting.onPreprepare(message);
+        }
         break;
       case "committed":
-        if (this.checkSenderProgress(from, message.height, undefined))
+        if (this.checkSenderProgress(from, message.height, undefined)) {
           this.context.voting.onCommitted(from, message);
+        }
         break;
       case "viewChange":
         this.onViewChange(from, message);
@@ -271,8 +273,9 @@ export class Inbox {
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
     if (added.kind === "conflict") lateConflicts.onConflict(added.lane, batch, added.settled);
     if (added.kind === "known") lateConflicts.onKnownBatch(batch);
-    if (added.kind === "invalid")
+    if (added.kind === "invalid") {
       state.out.observe({ kind: "ignored", message: "batch", reason: added.reason });
+    }
     // S-3: request the missing predecessor from the sender, unless it arrives shortly.
     const isRequested = added.kind === "unlinked" && requests.gap(added.lane, [from]);
     return isRequested || lanes.version !== version;
@@ -299,8 +302,9 @@ export class Inbox {
     const served = new Set<string>();
     const onDisk: WantedBatch[] = [];
     const runs = request.batches.map((wanted) => this.runInMemory(wanted, served, onDisk));
-    if (onDisk.length > 0)
+    if (onDisk.length > 0) {
       this.context.server.forwardToArchive(from, { kind: "getBatches", batches: onDisk });
+    }
     for (const batch of runs.flat()) {
       if (budget <= 0 || !this.context.server.sendBatch(from, batch)) return;
       budget -= 1 + Math.floor(batch.sightings.length / SERVED_SIGHTINGS);

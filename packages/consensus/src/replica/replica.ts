@@ -100,8 +100,9 @@ export class Replica implements StateMachine<Input, Effect> {
 
   *completeChunks(): Iterable<WalChunk> {
     const { open, state } = this.incarnation;
-    for (const chunk of open.engine.completeChunks)
+    for (const chunk of open.engine.completeChunks) {
       yield { digest: chunk.digest(state.chain), bytes: () => chunk.bytes };
+    }
   }
 
   private startIncarnation(recovered: RecoveredState, now: Nanos): void {
@@ -344,8 +345,9 @@ export class Incarnation implements StateMachine<Input, Effect> {
   private onHeld(lane: Lane, held: HeldBatch): void {
     const { out } = this.state;
     // S-3: a batch must be in the WAL before any vote that depends on it. Own batches already are.
-    if (!this.recovery.isReplaying && !this.state.isSelf(lane.key))
+    if (!this.recovery.isReplaying && !this.state.isSelf(lane.key)) {
       out.persist({ kind: "batch", batch: held.batch });
+    }
     this.state.batching.onBatchHeld(lane.key, held.batch.head);
     this.complaints.trackDue(this.sightings.onBatchHeld(lane, held));
     // S-2 (d): request missing bodies, from the lane's owner first.

@@ -48,8 +48,9 @@ function admitLanes(lanes: LaneSet, data: Checkpoint["data"], genesisPosition: L
   const { order, validators, past, joiners } = data;
   for (const end of [...order.lanes, ...past]) lanes.admit(end.key, endPosition(end)).dead = end.dead;
   // The lane set caches lookups by object identity, so also admit the key objects that the committee uses.
-  for (const key of [...validators, ...joiners.flatMap(({ keys }) => keys)])
+  for (const key of [...validators, ...joiners.flatMap(({ keys }) => keys)]) {
     lanes.admit(key, genesisPosition);
+  }
 }
 
 interface WalRecoveryContext {
@@ -94,8 +95,9 @@ export class WalRecovery {
       state.out.journal.append(record);
       if (record.kind !== "body") continue;
       const transaction = state.table.use(record.transaction.txid);
-      if (transaction.metadata === undefined)
+      if (transaction.metadata === undefined) {
         state.table.hold(transaction, record.transaction, record.arrived);
+      }
       bodies.push(transaction);
     }
     if (checkpoint !== undefined) this.restoreCarriers(checkpoint.data.order.lanes);

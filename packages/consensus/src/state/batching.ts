@@ -49,8 +49,9 @@ export class Batching {
     this.preparedHeight = height;
     lag.onBlockStarted(now);
     this.refresh();
-    if (params.batchingDelay > 0n)
+    if (params.batchingDelay > 0n) {
       this.isLate = this.lateBatches.decide(size, committee, committee.leaderOf(view), this.timing);
+    }
   }
 
   onBatchHeld(lane: ValidatorKey, head: Nanos): void {

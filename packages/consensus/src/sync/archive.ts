@@ -78,7 +78,8 @@ export class Archive {
     const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
     state.rosterAt(open.cut.height).forEach((key, i) => {
-      const [from, tip] = [open.from[i], open.cut.tips[i]];
+      const from = open.from[i];
+      const tip = open.cut.tips[i];
       if (from === undefined || tip === undefined) return;
       for (const held of lanes.get(key)?.path(from, tip) ?? []) {
         batches.set(held.key, held.batch);
@@ -127,8 +128,9 @@ export class Archive {
       this.expired.delete(height);
     }
     const needed: Txid[] = [];
-    for (const { txid, isCovered, orderedAt } of table.takeForgotten())
+    for (const { txid, isCovered, orderedAt } of table.takeForgotten()) {
       (isCovered && orderedAt === undefined ? needed : released).push(txid);
+    }
     if (needed.length === 0) return released;
     out.push({ kind: "archiveBodies", height: delivered.height, txids: needed });
     this.expired.set(delivered.height, needed.concat(this.expired.get(delivered.height) ?? []));
@@ -171,8 +173,9 @@ export class Archive {
   block(height: Height): MessageOf<"block"> | undefined {
     const at = this.byHeight.get(height)?.finality?.height;
     const retained = at === undefined ? undefined : this.byHeight.get(at);
-    if (retained?.finality === undefined || retained.finality.height !== retained.cut.height)
+    if (retained?.finality === undefined || retained.finality.height !== retained.cut.height) {
       return undefined;
+    }
     const batches = [...retained.batches.values()].slice(0, BLOCK_BATCHES_MAX);
     return { kind: "block", cut: retained.cut, finality: retained.finality, batches };
   }

@@ -181,8 +181,9 @@ export class Checkpoints {
     const bodies: Extract<WalEntry, { readonly kind: "body" }>[] = [];
     for (const { metadata, arrived, orderedAt } of this.context.state.table.all) {
       if (metadata === undefined || arrived === undefined) continue;
-      if (orderedAt === undefined || orderedAt > height)
+      if (orderedAt === undefined || orderedAt > height) {
         bodies.push({ kind: "body", transaction: metadata, arrived });
+      }
     }
     return bodies.sort(
       (a, b) => compareTimes(a.arrived, b.arrived) || compareBytes(a.transaction.txid, b.transaction.txid),

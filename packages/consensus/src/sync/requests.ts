@@ -241,8 +241,9 @@ export class Requests {
     const { now, params } = this.context.state;
     const bytes = target.record.metadata?.bytes ?? params.transactionBytesMax;
     const cost = (BigInt(bytes) * SECOND) / DECLINED_BYTES_PER_SECOND;
-    for (const lane of this.lanesPayingFor(target))
+    for (const lane of this.lanesPayingFor(target)) {
       this.declinedUntil.set(lane, maxTime(this.declinedUntil.get(lane) ?? 0n, now) + cost);
+    }
   }
 
   /** The lanes that carry a requested body. Empty if a cut needs that body, or if f + 1 lanes carry it. */
@@ -293,8 +294,9 @@ export class Requests {
       records,
       now + maxTime(params.batchInterval, BigInt(records.length) * RESCAN_TIME_PER_BODY),
     );
-    for (const record of records)
+    for (const record of records) {
       if (record.metadata === undefined) this.body(record, sourcesOf(record), delay, isFinalData);
+    }
   }
 
   private add(
@@ -327,8 +329,9 @@ export class Requests {
   /** Removes duplicates and this replica's own key. */
   private othersIn(peers: readonly ValidatorKey[]): readonly ValidatorKey[] {
     const others: ValidatorKey[] = [];
-    for (const peer of peers)
+    for (const peer of peers) {
       if (!this.context.state.isSelf(peer) && !includesKey(others, peer)) others.push(peer);
+    }
     return others;
   }
 
@@ -404,11 +407,13 @@ export class Requests {
     const { out } = this.context.state;
     for (const { to, items: ids } of batches.values()) {
       const wanted = ids.map((id) => ({ above: this.heldUpTo(id), id }));
-      for (const part of splitInto(wanted, BATCH_IDS_MAX))
+      for (const part of splitInto(wanted, BATCH_IDS_MAX)) {
         out.send(to, { kind: "getBatches", batches: part });
+      }
     }
-    for (const { to, items: txids } of bodies.values())
+    for (const { to, items: txids } of bodies.values()) {
       for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
+    }
   }
 
   /**
@@ -442,11 +447,15 @@ export class Requests {
   ): void {
     const { out } = this.context.state;
     const batch = batchOf(target);
-    if (batch !== undefined) addToGroup(batches, to, batch);
-    else if (target.kind === "body") addToGroup(bodies, to, target.record.txid);
-    else if (target.kind === "cut")
+    if (batch !== undefined) {
+      addToGroup(batches, to, batch);
+    } else if (target.kind === "body") {
+      addToGroup(bodies, to, target.record.txid);
+    } else if (target.kind === "cut") {
       out.send(to, { kind: "getCut", height: target.height, digest: target.digest });
-    else if (target.kind === "block") out.send(to, { kind: "getBlock", height: target.height });
+    } else if (target.kind === "block") {
+      out.send(to, { kind: "getBlock", height: target.height });
+    }
   }
 
   /** The sequence number above which to request batches. If the lane has forked, the last delivered one. */
@@ -478,8 +487,9 @@ export class Requests {
     const { state } = this.context;
     const isNext =
       it.target.kind === "block" && it.isFinalData && it.target.height === state.delivered.height + 1;
-    if (isNext && it.rounds === ROUNDS_BEFORE_UNAVAILABLE)
+    if (isNext && it.rounds === ROUNDS_BEFORE_UNAVAILABLE) {
       state.out.observe({ kind: "blockUnavailable", height: Height.of(state.delivered.height + 1) });
+    }
   }
 
   private peersFor({ target, peers }: PendingRequest): readonly ValidatorKey[] {
@@ -487,8 +497,9 @@ export class Requests {
     if (target.kind === "offered") return peers;
     const { state } = this.context;
     // V-1: bodies for current heights are requested first from the leader and the lanes that carry them.
-    if (target.kind === "block" || (target.kind === "body" && state.isFarBehind))
+    if (target.kind === "block" || (target.kind === "body" && state.isFarBehind)) {
       return this.syncPeers.ranked;
+    }
     const isOther = (key: ValidatorKey) => !state.isSelf(key) && !includesKey(peers, key);
     return [...peers, ...state.roster.filter(isOther)];
   }
@@ -526,8 +537,9 @@ class SyncPeers {
   /** Drops stale data, since heights may have been delivered and the roster may have changed. */
   tick(): void {
     this.order = undefined;
-    for (const height of this.byHeight.keys())
+    for (const height of this.byHeight.keys()) {
       if (height <= this.state.delivered.height) this.byHeight.delete(height);
+    }
   }
 
   onServed(height: Height, peer: ValidatorKey): void {

@@ -60,13 +60,15 @@ export class SyncServer {
    */
   onPing(from: PeerKey, { epoch, height }: MessageOf<"ping">): void {
     const { state, epochs } = this.context;
-    if (epoch >= state.committee.epoch || height >= state.finalHeight || epochs.endOf(epoch) !== undefined)
+    if (epoch >= state.committee.epoch || height >= state.finalHeight || epochs.endOf(epoch) !== undefined) {
       return;
+    }
     // The blocks may be pruned. A follower gets no other ping, and needs a later height to request a snapshot.
     const progress = { epoch: state.committee.epoch, view: state.view, height: state.finalHeight };
     this.send(from, { kind: "ping", nonce: Nanos.min, ...progress }, MESSAGE_BYTES);
-    for (const ahead of [2, 1])
+    for (const ahead of [2, 1]) {
       this.onGetBlock(from, { kind: "getBlock", height: Height.of(height + ahead) });
+    }
   }
 
   /** Y-1: passes a request for data that is no longer in memory to the host's archive. */

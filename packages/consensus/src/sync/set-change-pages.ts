@@ -60,8 +60,9 @@ export class SetChangePages {
   /** Stores a full page if it extends the earlier ones, and returns whether it did. */
   add(from: Epoch, page: readonly SetChange[]): boolean {
     const last = page[SET_CHANGES_PER_MESSAGE - 1];
-    if (from !== this.knownEpoch || last === undefined || this.changes.length >= SET_CHANGES_MAX)
+    if (from !== this.knownEpoch || last === undefined || this.changes.length >= SET_CHANGES_MAX) {
       return false;
+    }
     const epoch = Epoch.of(last.finality.epoch + 1);
     this.changes = [...this.changes, ...page];
     this.signers = this.state.committee.keys;

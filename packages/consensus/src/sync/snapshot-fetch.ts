@@ -146,8 +146,9 @@ export class SnapshotFetch {
     if (
       this.stallTimeout < STALL_TIMEOUT_MAX ||
       now < maxTime(this.progressAt, this.reportedAt) + STALL_TIMEOUT_MAX
-    )
+    ) {
       return;
+    }
     this.reportedAt = now;
     out.observe({ kind: "snapshotUnavailable", height: delivered.height });
   }
@@ -158,10 +159,12 @@ export class SnapshotFetch {
     this.height = state.delivered.height;
     this.progressAt = state.now;
     this.stallTimeout = STALL_TIMEOUT;
-    if (this.offers !== undefined && !this.isTooFar(this.offers.newest.message.manifest.height))
+    if (this.offers !== undefined && !this.isTooFar(this.offers.newest.message.manifest.height)) {
       this.offers = undefined;
-    if (this.download !== undefined && this.download.response.manifest.height <= this.height)
+    }
+    if (this.download !== undefined && this.download.response.manifest.height <= this.height) {
       this.download = undefined;
+    }
   }
 
   /** P-6: records the final height from a peer's ping. */
@@ -178,8 +181,9 @@ export class SnapshotFetch {
   /** When to request a snapshot next. */
   private get nextRequestAt(): bigint {
     const since = this.requestedAt ?? 0n;
-    if (this.isTooFar(this.state.highestFinalHeight) || this.hasDistantClaim || this.requestsLeft > 0)
+    if (this.isTooFar(this.state.highestFinalHeight) || this.hasDistantClaim || this.requestsLeft > 0) {
       return since + RESPONSE_TIMEOUT;
+    }
     return maxTime(since, this.progressAt) + this.stallTimeout;
   }
 
@@ -201,15 +205,17 @@ export class SnapshotFetch {
 
   onSetChanges({ knownEpoch, changes }: MessageOf<"setChanges">): void {
     if (this.requestedAt === undefined || this.download !== undefined) return;
-    if (this.pages.add(knownEpoch, changes))
+    if (this.pages.add(knownEpoch, changes)) {
       this.requestsLeft = this.others.length + this.pages.requestsPerPass;
+    }
   }
 
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
     const { state } = this;
     const { height } = message.manifest;
-    if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
+    if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height) {
       return;
+    }
     const earlier = this.pages.before(message.knownEpoch);
     if (earlier === undefined) return;
     // Prefer block sync while it is making progress.
@@ -287,8 +293,9 @@ export class SnapshotFetch {
       download === undefined ||
       download.response.manifest.height !== height ||
       !download.requested.has(index)
-    )
+    ) {
       return;
+    }
     if (bytesToKey(from) !== bytesToKey(download.peer)) return;
     const digest = download.digests[index];
     const chunk = PackedChunk.of(entries);

@@ -155,8 +155,9 @@ export class WalCodec {
         retainedLeft = Math.max(0, retainedLeft - 1);
         continue;
       }
-      if (retainedLeft > 0)
+      if (retainedLeft > 0) {
         return reject("WAL_RECORD_INVALID", { at: records.length, code: "CHECKPOINT_TRUNCATED" });
+      }
       const snapshot = this.snapshotOf(stored.manifest, chunkBytes);
       if (isRejection(snapshot)) return snapshot;
       const { finality, ends } = stored;

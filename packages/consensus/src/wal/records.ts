@@ -114,8 +114,9 @@ export class Journal {
 
   /** Adds a record that is being persisted, or that was read during recovery. */
   append(record: WalRecord): void {
-    if (record.kind !== "checkpoint" && record.kind !== "body" && record.kind !== "custom")
+    if (record.kind !== "checkpoint" && record.kind !== "body" && record.kind !== "custom") {
       this.records.push(record);
+    }
   }
 
   /**
@@ -195,8 +196,9 @@ interface RecordSlot {
 }
 
 function slotOf(record: Extract<WalEntry, { readonly kind: "sent" | "acceptedView" }>): RecordSlot {
-  if (record.kind === "acceptedView")
+  if (record.kind === "acceptedView") {
     return { name: "acceptedView", height: undefined, view: record.newView };
+  }
   const { message } = record;
   const { kind, epoch } = message;
   return {

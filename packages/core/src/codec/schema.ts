@@ -63,8 +63,9 @@ export function bounded<T>(schema: Schema<T>): Schema<T> {
 }
 
 export function integerBytes(value: number): number {
-  if (value >= 0)
+  if (value >= 0) {
     return value < 0x80 ? 1 : value < 0x100 ? 2 : value < 0x1_0000 ? 3 : value <= 0xffff_ffff ? 5 : 9;
+  }
   return value >= -0x20 ? 1 : value >= -0x80 ? 2 : value >= -0x8000 ? 3 : value >= -0x8000_0000 ? 5 : 9;
 }
 

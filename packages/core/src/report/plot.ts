@@ -98,7 +98,8 @@ function ticksOf({ isLog, ticks }: Axis, values: readonly number[]): readonly nu
 function scaleOf(axis: Axis, values: readonly number[], from: number, to: number) {
   const ticks = ticksOf(axis, values);
   const transform = axis.isLog === true ? Math.log10 : (value: number) => value;
-  const [low, high] = [transform(Math.min(...ticks)), transform(Math.max(...ticks))];
+  const low = transform(Math.min(...ticks));
+  const high = transform(Math.max(...ticks));
   const at = (value: number, shift = 0) => {
     // An error bar can extend beyond the axis.
     const inside = Math.min(Math.max(value, Math.min(...ticks)), Math.max(...ticks));
@@ -114,7 +115,8 @@ function fits(axis: Axis, value: number): boolean {
 
 /** The position of each entry of the legend. An entry that does not fit starts a new row. */
 function legendPositions(names: readonly string[], width: number): readonly Point[] {
-  let [x, y] = [LEFT, HEIGHT + LEGEND_ROW / 2];
+  let x = LEFT;
+  let y = HEIGHT + LEGEND_ROW / 2;
   return names.map((name) => {
     const length = LEGEND_KEY + CHARACTER_WIDTH * name.length;
     if (x > LEFT && x + length > width) [x, y] = [LEFT, y + LEGEND_ROW];
@@ -142,7 +144,8 @@ export function linePlot(plot: Plot): string {
   if (series.length === 0) return "";
   const allY = series.flatMap(({ points }) => points.flatMap((it) => [it.y, ...(it.interval ?? [])]));
   const width = plot.isNarrow === true ? NARROW : WIDE;
-  const [right, bottom] = [width - RIGHT, HEIGHT - BOTTOM];
+  const right = width - RIGHT;
+  const bottom = HEIGHT - BOTTOM;
   // Includes points without a value, so that plots of the same periods have the same axis.
   const allX = plot.series.flatMap(({ points }) => points.map((it) => it.x)).filter((it) => fits(plot.x, it));
   const discreteGap = new Set(allX).size > 1 ? SERIES_GAP : SERIES_GAP_SINGLE;

@@ -42,7 +42,8 @@ function probabilityWithin(angle: number, degrees: number): number {
 
 /** The two-sided critical value of Student's t, such as 2.262 for a confidence of 0.95 and 9 degrees of freedom. */
 export function studentT(confidence: number, degrees: number): number {
-  let [low, high] = [0, Math.PI / 2];
+  let low = 0;
+  let high = Math.PI / 2;
   for (let step = 0; step < BISECTION_STEPS; step++) {
     const middle = (low + high) / 2;
     if (probabilityWithin(middle, degrees) < confidence) low = middle;
@@ -74,6 +75,7 @@ export function estimateQuantile(runs: readonly (readonly number[])[], share: nu
   const below = estimateMean(runs.map((run) => run.filter((it) => it <= value).length / run.length));
   if (below.interval === undefined) return { value, interval: undefined };
   const margin = below.interval[1] - below.value;
-  const [low, high] = [Math.max(0, share - margin), Math.min(1, share + margin)];
+  const low = Math.max(0, share - margin);
+  const high = Math.min(1, share + margin);
   return { value, interval: [quantile(all, low), quantile(all, high)] };
 }

@@ -92,8 +92,9 @@ async function moveMoney(
       amount: Amount.of(amount),
       currency: CURRENCY,
     });
-    if (status !== "DELIVERED")
+    if (status !== "DELIVERED") {
       throw mismatchError(`the transfer of ${name} is ${status}, expected DELIVERED`);
+    }
   });
   await Promise.all(transfers);
 }
@@ -153,8 +154,9 @@ async function checkBalances({ out, channel }: Demo, chains: Chains, watches: re
     channel: formatCents(change(name, 1)),
   }));
   out.list(["member", "main chain", "channel"], rows, "No members.");
-  if (MEMBERS.some((name) => EXPECTED[name].some((amount, chain) => change(name, chain) !== amount)))
+  if (MEMBERS.some((name) => EXPECTED[name].some((amount, chain) => change(name, chain) !== amount))) {
     throw mismatchError("the balances differ from the expected amounts");
+  }
   const pool = await (await chains.main.as("sue")).get(channelPools, {
     channel: channel.id,
     currency: CURRENCY,

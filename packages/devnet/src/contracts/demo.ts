@@ -116,10 +116,11 @@ async function unlock({ demo, customer, unit, contract }: Lease, termEnd: Nanos)
       throw error;
     }
   };
-  if (!opens(termEnd, challenge) || opens(Nanos.of(termEnd + 1n), challenge) || opens(termEnd, "another"))
+  if (!opens(termEnd, challenge) || opens(Nanos.of(termEnd + 1n), challenge) || opens(termEnd, "another")) {
     throw mismatchError(
       "the right-of-use file must be valid only for its challenge, until the end of the term",
     );
+  }
   demo.out.note(
     "The generator's controller verifies Dave's right of use offline. It is valid until the term ends.",
   );
@@ -138,8 +139,9 @@ async function report({ customer, device, unit }: Lease, start: Nanos, periods: 
 }
 
 async function waitForPeriod({ customer, contract }: Lease, number: number): Promise<void> {
-  while (acceptedAccount(await customer.require(contracts, contract)).settled < number)
+  while (acceptedAccount(await customer.require(contracts, contract)).settled < number) {
     await customer.sleep(POLL_MS);
+  }
 }
 
 async function runTerm(lease: Lease): Promise<Nanos> {
@@ -176,7 +178,8 @@ async function runTerm(lease: Lease): Promise<Nanos> {
  * with the next one, so the statements say only which months had a reading.
  */
 function expectedTotal(start: Nanos, statements: readonly NumberedStatement[]): number {
-  let [total, billed] = [0, 0];
+  let total = 0;
+  let billed = 0;
   for (const { after, downtime } of statements) {
     const read = Number((after.at - start) / PERIOD);
     const hours = read === billed ? 0 : (totalAfter(read) - totalAfter(billed)) / (read - billed);
@@ -222,8 +225,9 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
   const refund = PRICES.cap * HOURS.length + PRICES.deposit - total;
   expectEqual("the refund", closed.outcome?.refunded, refund);
   const { custodian, contract: lock } = await provider.require(units, unit);
-  if (lock !== undefined || custodian === undefined || !equalBytes(custodian, await provider.me()))
+  if (lock !== undefined || custodian === undefined || !equalBytes(custodian, await provider.me())) {
     throw mismatchError("the generator has not returned to Mia");
+  }
   out.note(
     "",
     `Dave paid ${formatCents(total)} for ${totalAfter(HOURS.length)} hours, and got ${formatCents(refund)} back. The proven balances agree.`,

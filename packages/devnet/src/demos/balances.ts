@@ -48,8 +48,9 @@ export async function watchBalances(
     });
     out.note("");
     out.list(["participant", "change", "expected", "reason"], rows, "No participants.");
-    if (rows.some((it) => it.change !== it.expected))
+    if (rows.some((it) => it.change !== it.expected)) {
       throw mismatchError("the balances differ from the expected amounts");
+    }
   };
   return { changes, check };
 }

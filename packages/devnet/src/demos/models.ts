@@ -34,8 +34,9 @@ export async function modelFiles(
 ) {
   const mesh = meshOf(solid);
   const images: FileInput[] = [];
-  for (const view of views)
+  for (const view of views) {
     images.push({ name: `${name}.png`, source: bytesSource(await renderThumbnail(mesh, view)) });
+  }
   return { file: { name: `${name}.stl`, source: bytesSource(stlOf(mesh, comment)) }, images };
 }
 
@@ -138,7 +139,9 @@ export function pumpImpeller(): Solid {
   const blade = (start: number) =>
     loft(
       steps(20, (t) => {
-        const [radius, angle, height] = [8 + 31.5 * t, start + 1.25 * t, 9 + 13 * (1 - t) ** 1.5];
+        const radius = 8 + 31.5 * t;
+        const angle = start + 1.25 * t;
+        const height = 9 + 13 * (1 - t) ** 1.5;
         const next = angle + 2.6 / radius;
         return [
           polar(radius, angle, 2),
@@ -203,7 +206,8 @@ export function hoseAdapter(): Solid {
 export function hinge(knuckles: number): Solid {
   const pitch = 20;
   return Array.from({ length: knuckles }, (_, at) => {
-    const [y, side] = [at * pitch, at % 2 === 0 ? 1 : -1];
+    const y = at * pitch;
+    const side = at % 2 === 0 ? 1 : -1;
     const knuckle = moved(tube(8, 5, pitch - 0.8), (it) => [it[0], y + it[2] + 0.4, 8 - it[1]]);
     const leaves = [-19, 19].flatMap((x) =>
       moved(drilledSquare(pitch, 4, 2.2), (it) => [it[0] + x, it[1] + y + pitch / 2, it[2]]),

@@ -21,8 +21,9 @@ const BIDDING_TIME_FACTOR = 6;
 export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"kit">): Promise<Id<"ordr">> {
   const start = performance.now();
   const licences = new Map<string, Id<"licn">>();
-  for (const maker of Object.keys(BIDS))
+  for (const maker of Object.keys(BIDS)) {
     licences.set(maker, await license(actors, version, maker, { quota: 10 }));
+  }
   const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR);
   const { rfq } = await createRfq(await actors.as("cy"), {
     version,

@@ -104,7 +104,8 @@ async function pass(
     readonly recourse?: boolean;
   },
 ): Promise<Id<"rcv">> {
-  const [seller, { price, repayment }] = [await actors.as(from), offer];
+  const seller = await actors.as(from);
+  const { price, repayment } = offer;
   const input = { ...offer, to: actors.account(to) };
   const makeOffer = () => {
     if (price === undefined) return transferReceivable(seller, input);
@@ -235,8 +236,9 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     "Alice orders one more, payable in one second, and does nothing. The ledger debits her at maturity.";
   await chapter(demo, debit, { alice: -UNIT_PRICE, otto: share }, async () => {
     const last = await fulfil(actors, await order(actors, version, 1, SECOND));
-    while (last !== undefined && (await alice.require(invoices, last)).status === "OPEN")
+    while (last !== undefined && (await alice.require(invoices, last)).status === "OPEN") {
       await alice.sleep(POLL_MS);
+    }
   });
   out.note("", "Every balance was read with a proof, and changed by exactly the expected amount.");
 }

@@ -74,8 +74,9 @@ async function describePayment({ apis, actors }: Demo, { txid, node, label, ms }
   const responses = await Promise.all(apis.map((api) => waitForExecution(api, txid, actors.signal)));
   const positions = new Set(responses.map((it) => `${it.status} ${it.height} ${it.index} ${it.time}`));
   const [response] = responses;
-  if (response === undefined || positions.size !== 1)
+  if (response === undefined || positions.size !== 1) {
     throw mismatchError(`the nodes disagree on the position of ${label}: ${[...positions].join(" | ")}`);
+  }
   const timestamps = response.timestamps.map((it) => it.timestamp).sort((a, b) => (a < b ? -1 : 1));
   const [first = 0n] = timestamps;
   const sinceFirst = (time: bigint = first) => (Number(time - first) / 1_000_000).toFixed(2);
@@ -115,13 +116,15 @@ async function compareNodes({ apis, out, actors }: Demo, height: Height): Promis
   const { signal } = actors;
   const blocks = await Promise.all(apis.map((api) => api.block(height, { signal })));
   const roots = [...new Set(blocks.map((it) => bytesToHex(it.stateRoot)))];
-  if (roots.length !== 1)
+  if (roots.length !== 1) {
     throw mismatchError(`the state roots at height ${height} differ: ${roots.join(", ")}`);
+  }
   const rows: Row[] = [];
   for (const account of PAYERS) {
     const responses = await Promise.all(apis.map((api) => api.balances(actors.account(account))));
-    if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1)
+    if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1) {
       throw mismatchError(`the nodes disagree on the balance of ${account}`);
+    }
     const free = itemOf(responses).items.find((it) => it.currency === CURRENCY)?.balance.free;
     rows.push({ account, balance: formatCents(free ?? 0) });
   }

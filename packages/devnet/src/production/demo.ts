@@ -29,7 +29,9 @@ import {
   type Supply,
 } from "../series.ts";
 
-const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];
+const ORDERED = 1_000;
+const MADE = 600;
+const PER_PALLET = 200;
 const DEGREE = 10 ** LOGGER_DECIMALS;
 const COLD_CHAIN = { measure: "temperature C", min: 2 * DEGREE, max: 8 * DEGREE };
 

@@ -74,7 +74,8 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
     declareServicePlan(await actors.as("noor"), { version: design.version, warranty: WARRANTY }),
   ]);
   const { units } = await makeStock(actors, design, { quantity: BATCH });
-  const [worn, spare] = [itemOf(units, 0), itemOf(units, 1)];
+  const worn = itemOf(units, 0);
+  const spare = itemOf(units, 1);
   await Promise.all([
     sellUnit(actors, worn, "mia", "carol", { price: euros(PRICES.new) }),
     sellUnit(actors, spare, "mia", "otto", { price: euros(PRICES.core) }),

@@ -30,7 +30,8 @@ export async function issueCommunityCurrency(
   amounts: Readonly<Record<string, number>>,
 ): Promise<void> {
   await licenseCurrency(actors);
-  const [bank, currency] = [await actors.as("bank"), COMMUNITY_CURRENCY.code];
+  const bank = await actors.as("bank");
+  const currency = COMMUNITY_CURRENCY.code;
   await coverWithReserves(actors, Amount.of(Object.values(amounts).reduce((sum, it) => sum + it)), currency);
   await Promise.all(
     Object.entries(amounts).map(([name, amount]) =>

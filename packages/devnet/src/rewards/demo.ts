@@ -104,7 +104,8 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   out.note(
     "Mia makes four brackets in Bavaria, and Max one in the Netherlands. Otto publishes the first tested settings.",
   );
-  const [local, foreign] = [bavarian.units, itemOf(dutch.units)];
+  const local = bavarian.units;
+  const foreign = itemOf(dutch.units);
   const [[doubted, ...accepted], ofKit] = await Promise.all([
     claim("mia", "production", local.slice(0, 3)),
     claim("otto", "kit", [kit]),
@@ -116,8 +117,9 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
     ["Max claims his unit as local", "WORK_NOT_ELIGIBLE", "max", [foreign]],
     ["Max claims one of Mia's units", "WORK_NOT_RECORDED", "max", local.slice(3)],
   ] as const;
-  for (const [text, code, name, work] of attempts)
+  for (const [text, code, name, work] of attempts) {
     await expectRefusal(demo, code, text, claim(name, "production", work));
+  }
   await repairAndRecycle(actors, foreign);
   out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
   const later = await Promise.all([claim("moe", "repair", [foreign]), claim("sue", "recycling", [foreign])]);

@@ -77,7 +77,8 @@ async function setUp(demo: Demo): Promise<Fleet> {
     actors.as("certifier", 2 % apis.length),
   ]);
   const withDevice = (at: number): Engine => ({ ...engine(at), device: nativeSignerOf(newKey()) });
-  const [engines, fans] = [[withDevice(0), withDevice(1)] as const, [fan(0), fan(1), fan(2)] as const];
+  const engines = [withDevice(0), withDevice(1)] as const;
+  const fans = [fan(0), fan(1), fan(2)] as const;
   const units = [...engines, ...fans].map((it) => it.unit);
   await Promise.all([
     ...["max", "certifier"].map((name) =>
@@ -127,11 +128,12 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
     [200, 90],
     [410, 250],
     [620, 460],
-  ] as const)
+  ] as const) {
     await Promise.all([
       relayReadings(owner, { readings: [await reading(fleet, first, a)] }),
       relayReadings(owner, { readings: [await reading(fleet, second, b)] }),
     ]);
+  }
   await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
   demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
   await showDue(fleet, ["service overdue", "life ok", "service due", "life ok"]);
@@ -142,7 +144,8 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
 
 async function swapAndExpire(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, engines, fans } = fleet;
-  const [[first, second], [old, other, spare]] = [engines, fans];
+  const [first, second] = engines;
+  const [old, other, spare] = fans;
   const exchange = async (engine: Engine, hours: number, out: Part, into: Part) =>
     recordService(workshop, {
       ...{ unit: engine.unit, work: "maintenance", summary: "Changed the oil and the fan" },
@@ -174,7 +177,8 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
 
 async function damageAndRepair(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, certifier, engines, fans } = fleet;
-  const [[, engine], [old, other]] = [engines, fans];
+  const [, engine] = engines;
+  const [old, other] = fans;
   await Promise.all([
     reportDamage(owner, { unit: other.unit, reason: "Dropped in the store" }),
     removeUnit(owner, { unit: old.unit }),

@@ -36,7 +36,8 @@ const CHOICE = { quantity: 2, material: "PLA", colour: "black" };
 const ROYALTY = Amount.of(80);
 const QUESTION = "Could you leave the parcel with a neighbour?";
 const TRACKING = { carrier: "DHL", number: "00340434161094042557" };
-const [CUSTOMER_IBAN, MAKER_IBAN] = [testIban(101), testIban(102)];
+const CUSTOMER_IBAN = testIban(101);
+const MAKER_IBAN = testIban(102);
 const BANK_WAIT_MS = 120_000;
 
 export async function runShopDemo(demo: Demo): Promise<void> {

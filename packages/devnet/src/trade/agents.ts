@@ -70,8 +70,9 @@ export async function withAgents<T>(
         machineKeys: () => actors.signer(`${maker}-printer`),
         onEvent(event) {
           events.push(event);
-          if (!["skip", "wait", "alert", "start"].includes(event.kind))
+          if (!["skip", "wait", "alert", "start"].includes(event.kind)) {
             out.note(`  ${maker.padEnd(4)}  ${event.message}`);
+          }
         },
       },
     );

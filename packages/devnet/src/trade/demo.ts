@@ -131,8 +131,9 @@ async function checkParts({ actors, out }: Demo, id: Id<"ordr">): Promise<void> 
   const rows = parts.map((it) => ({ ...it, part: it.title, "sub-orders": it.subOrders.length }));
   out.note("", "The modules' parts, checked against the genesis file:", "");
   out.list(["part", "needed", "installed", "sub-orders"], rows, "No parts.");
-  if (rows.map((it) => `${it.installed} ${it["sub-orders"]}`).join() !== "2 1,4 1")
+  if (rows.map((it) => `${it.installed} ${it["sub-orders"]}`).join() !== "2 1,4 1") {
     throw mismatchError("expected 2 hubs and 4 brackets, from one sub-order each");
+  }
 }
 
 export async function runFactoryDemo(demo: Demo): Promise<void> {

@@ -69,7 +69,8 @@ async function playPeople(
   order: Id<"ordr">,
   events: readonly AgentEvent[],
 ) {
-  const [worker, deadline] = [await actors.as(maker), performance.now() + WAIT_MS_MAX];
+  const worker = await actors.as(maker);
+  const deadline = performance.now() + WAIT_MS_MAX;
   const event = (kind: AgentEvent["kind"]) =>
     waitFor(worker, { deadline, goal: `report "${kind}"` }, async () =>
       events.find((it) => it.kind === kind),

@@ -130,15 +130,17 @@ export function resolveActor(
   actsFor: Id<"acct"> | undefined,
 ): Result<Actor, ActorCode> {
   const record = state.get(keys, sender);
-  if (record === undefined)
+  if (record === undefined) {
     return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
+  }
   if (record.kind === "participant") return resolveParticipantKey(state, now, sender, record.id, actsFor);
   if (record.kind === "seal") return reject("UNKNOWN_SENDER");
   if (record.kind === "device") return resolveDeviceKey(state, now, sender, record.id, actsFor);
-  if (actsFor !== undefined)
+  if (actsFor !== undefined) {
     return record.kind === "session"
       ? resolveStaffSession(state, now, resolveSessionKey(state, now, sender, record.id), actsFor)
       : reject("NOT_DELEGATED");
+  }
   switch (record.kind) {
     case "machine":
       return resolveMachineKey(state, sender, record.id);
@@ -312,8 +314,9 @@ export function resolveReader(
   // I-5: a suspended participant needs its own records to meet its deadlines.
   if (actor.isSuspended && via !== "key") return reject("SUSPENDED");
   if (actor.delegate !== undefined) return actor.delegate;
-  if (session !== undefined)
+  if (session !== undefined) {
     return state.get(sessions, session)?.read === true ? participant : reject("OUT_OF_SCOPE");
+  }
   return via === "key" ? participant : reject("NOT_PERMITTED");
 }
 

@@ -18,7 +18,8 @@ export function genesisFormatMismatch(json: unknown): string | undefined {
   if (typeof json !== "object" || json === null || !("body" in json && "format" in json)) return undefined;
   const mismatch = typeof json.format === "number" ? formatMismatch(json.format) : undefined;
   const { ledgerVersion }: { readonly ledgerVersion?: unknown } = Object(json.body);
-  if (mismatch !== undefined || typeof ledgerVersion !== "number" || ledgerVersion <= LEDGER_VERSION)
+  if (mismatch !== undefined || typeof ledgerVersion !== "number" || ledgerVersion <= LEDGER_VERSION) {
     return mismatch;
+  }
   return `it needs a release with ledger version ${ledgerVersion} or later, but this release has version ${LEDGER_VERSION}`;
 }

@@ -147,8 +147,9 @@ export class RunContext implements Context {
   /** I-32: a permit applies only to its own operation, so each one's effects are derived separately. */
   endOperation(): void {
     if (this.goodsReports.length === 0) return;
-    for (const it of unpermittedEffects(this, this.goodsReports))
+    for (const it of unpermittedEffects(this, this.goodsReports)) {
       this.staffEffects.push({ ...it, kind: "goods" });
+    }
   }
 
   get timersSet(): number {
@@ -244,8 +245,9 @@ export class RunContext implements Context {
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
     // L-1: snapshots and rebuilt trees would lack the entry.
-    if (!listedKeyspaces(this.catalog).has(keyspace.number))
+    if (!listedKeyspaces(this.catalog).has(keyspace.number)) {
       throw new AssertionFailed(`keyspace ${keyspace.name} is in no manifest. List it in "keyspaces"`);
+    }
     const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
     this.work.chargeRecord("write", bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);
@@ -268,17 +270,19 @@ export class RunContext implements Context {
 
   newTrackedId<Kind extends IdKind>(kind: Kind): Id<Kind> {
     const id = this.newId(kind);
-    if (this.actor?.staffRoles !== undefined)
+    if (this.actor?.staffRoles !== undefined) {
       this.staffEffects.push({ kind: "created", opIndex: this.opIndex, id });
+    }
     return id;
   }
 
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
     const isDeclared = this.isDryRun || this.declaredEvents.some((it) => it.number === event.number);
-    if (!isDeclared)
+    if (!isDeclared) {
       throw new AssertionFailed(
         `event ${event.name} must be listed in the events of the operation or timer that emits it`,
       );
+    }
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
     this.work.charge(this.work.prices.event);
@@ -369,8 +373,9 @@ export class RunContext implements Context {
   }
 
   countOutflow(payer: Id<"acct">, currency: string, amount: number): void {
-    if (this.actor?.staffRoles !== undefined && amount > 0 && equalBytes(payer, this.acting))
+    if (this.actor?.staffRoles !== undefined && amount > 0 && equalBytes(payer, this.acting)) {
       this.staffEffects.push({ kind: "outflow", currency, amount: Amount.of(amount) });
+    }
   }
 
   capCost(cost: Outflow | undefined): void {
@@ -399,8 +404,11 @@ export class RunContext implements Context {
 
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
     const { overlay, idCount, isDryRun, queuedBytes } = this;
-    const [mark, events, timers] = [overlay.mark(), this.events.length, this.timerChanges.length];
-    const [staffEffects, goodsReports] = [this.staffEffects.length, this.goodsReports.length];
+    const mark = overlay.mark();
+    const events = this.events.length;
+    const timers = this.timerChanges.length;
+    const staffEffects = this.staffEffects.length;
+    const goodsReports = this.goodsReports.length;
     this.isDryRun ||= mode === "dryRun";
     let isApplied = false;
     try {

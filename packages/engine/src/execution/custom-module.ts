@@ -66,8 +66,9 @@ function checkEntity(entity: Entity): void {
 }
 
 function checkManifest({ keyspaces, commands, refusals }: Manifest): void {
-  for (const noun of Object.keys(commands))
+  for (const noun of Object.keys(commands)) {
     assert(WORD.test(noun), `command ${noun} must be a lowercase word`);
+  }
   for (const { name, number } of keyspaces) checkNumber(`keyspace ${name}`, number);
   for (const entity of keyspaces.filter((it): it is Entity => "noun" in it)) checkEntity(entity);
   for (const [code, [number]] of Object.entries(refusals)) {
@@ -92,11 +93,12 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     assert(by?.includes("machine") !== true, `operation ${name} must not accept machine keys`);
   }
   // L-50, L-53: these run outside the engine's protection, or would make a refund depend on the module's code.
-  for (const { name, refund, isCritical } of module.timers)
+  for (const { name, refund, isCritical } of module.timers) {
     assert(
       refund === undefined && isCritical === undefined,
       `timer ${name} must not define refund or isCritical`,
     );
+  }
   for (const { name, fields, schema } of events) {
     assert(
       schema().maxBytes <= CUSTOM_EVENT_BYTES_MAX,
@@ -122,14 +124,18 @@ function formatsOf(module: CustomModule): ReadonlyMap<string, string> {
   const add = (label: string, ...parts: readonly unknown[]) => formats.set(label, JSON.stringify(parts));
   const { keyspaces, refusals } = module.manifest;
   const spaces: readonly Partial<Entity>[] = keyspaces;
-  for (const { name, number, key, value, position, idKind, linkIndex } of spaces)
+  for (const { name, number, key, value, position, idKind, linkIndex } of spaces) {
     add(`keyspace ${name}`, number, key?.shape, value?.shape, position, idKind, linkIndex);
-  for (const { name, number, fields } of Object.values(module.operations))
+  }
+  for (const { name, number, fields } of Object.values(module.operations)) {
     add(`operation ${name}`, number, tuple(fields).shape);
-  for (const { name, number, fields, postpone } of module.timers)
+  }
+  for (const { name, number, fields, postpone } of module.timers) {
     add(`timer ${name}`, number, tuple(fields).shape, postpone === undefined);
-  for (const { name, number, fields } of eventsOf(module).filter((it) => isCustomNumber(it.number)))
+  }
+  for (const { name, number, fields } of eventsOf(module).filter((it) => isCustomNumber(it.number))) {
     add(`event ${name}`, number, tuple(fields).shape);
+  }
   for (const [code, [number]] of Object.entries(refusals)) add(`refusal code ${code}`, number);
   return formats;
 }

@@ -240,8 +240,9 @@ export class Engine {
 
   /** Returns the pending speculation if it is of this block, and otherwise discards it. */
   private keepSpeculationOf(block: BlockInput): Speculation | undefined {
-    if (this.speculation !== undefined && !isSameBlock(this.speculation.block, block))
+    if (this.speculation !== undefined && !isSameBlock(this.speculation.block, block)) {
       this.discardSpeculation();
+    }
     return this.speculation;
   }
 
@@ -366,8 +367,9 @@ class Execution {
       retryParkedTimers(this.overlay);
     }
     advanceEpoch(this.overlay, epoch);
-    if (block.keyChanges?.some((it) => it.next === undefined && !isSuspendedKey(this.overlay, it.previous)))
+    if (block.keyChanges?.some((it) => it.next === undefined && !isSuspendedKey(this.overlay, it.previous))) {
       blockWaivers(this.overlay, blockTimeOf(block), this.context.parameter("versionDelay"));
+    }
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     this.runner.beginBlock(height, epoch, block.blockHash);

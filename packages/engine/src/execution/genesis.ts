@@ -243,8 +243,9 @@ export function genesisWrites(
  */
 export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
   const { body } = genesis;
-  if (body.ledgerVersion > LEDGER_VERSION)
+  if (body.ledgerVersion > LEDGER_VERSION) {
     return reject("GENESIS_VERSION", { needed: body.ledgerVersion, supported: LEDGER_VERSION });
+  }
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);
   const digest = genesisDigest(ports, body);
@@ -401,8 +402,9 @@ function writeState(
   settleParameters(catalog, overlay);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   const modules = body.channel?.modules ?? [];
-  if (body.ledgerVersion > 1 || modules.length > 0)
+  if (body.ledgerVersion > 1 || modules.length > 0) {
     overlay.put(versions, SINGLETON_KEY, { ...INITIAL_VERSIONS, active: body.ledgerVersion, modules });
+  }
   for (const { key, participant, encryptionKey } of body.validators) {
     const record = {
       participant: idOf(participant),
@@ -418,16 +420,18 @@ function writeState(
   }
   const current = body.validators.map((it) => it.key).sort(compareBytes);
   overlay.put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current, members: current });
-  if (body.arbiters.length > 0)
+  if (body.arbiters.length > 0) {
     overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
+  }
   const { name, time, fund } = body;
   overlay.put(chainSpace, SINGLETON_KEY, { genesis: digest, name, time, fund: idOf(fund) });
   if (body.channel === undefined) return;
   const { main, members, currencies: bridged } = body.channel;
   const chainId = chainIdOf(main.name, main.genesis);
   const id = channelIdOf({ hasher, chainId }, registrationOf(body, body.channel, digest));
-  for (const { code, decimals } of bridged)
+  for (const { code, decimals } of bridged) {
     createCurrency(overlay, code, { ...newCurrency(idOf(fund), idOf(fund), decimals), bridged: true });
+  }
   overlay.put(channelAnchors, id, firstAnchor({ ...main, chainId }, time));
   overlay.put(channelLink, SINGLETON_KEY, {
     id,

@@ -73,19 +73,23 @@ export function previewOperations(reader: EntryReader, request: PreviewRequest):
 function predict(reader: EntryReader, request: PreviewRequest): Preview {
   const { ledger, ops, now, validFor } = request;
   // A client can know the format of a custom operation without having its handler.
-  if (ops.some((op) => isCustomNumber(ledger.registry.operation(op.kind).number)))
+  if (ops.some((op) => isCustomNumber(ledger.registry.operation(op.kind).number))) {
     return { kind: "unknown", reason: "the operation belongs to a custom module" };
-  if (ops.some((op) => op.kind === "validator.setNextSecret"))
+  }
+  if (ops.some((op) => op.kind === "validator.setNextSecret")) {
     return { kind: "unknown", reason: "the result depends on the ledger secret" };
+  }
   const state = viewOf(reader);
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
   const { active, scheduled } = versionsOf(state);
-  if (active !== LEDGER_VERSION)
+  if (active !== LEDGER_VERSION) {
     return { kind: "unknown", reason: "the chain runs another ledger version than this client" };
+  }
   const time = now > header.time ? now : header.time;
-  if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled))
+  if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled)) {
     return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
+  }
   const expected = runInBlock(reader, request, header.height + 1, time);
   if (expected.kind !== "refused") return expected;
   const { code, opIndex } = expected.refusal;

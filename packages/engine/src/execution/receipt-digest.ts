@@ -62,8 +62,9 @@ export function receiptDigest(chain: ChainHasher, catalog: Catalog, summary: Rec
 /** The concatenated digests of a block's receipts. */
 export function receiptDigests(chain: SaltSource, ledger: Ledger, receipts: readonly Receipt[]): Uint8Array {
   const digests = new Uint8Array(receipts.length * DIGEST_BYTES);
-  for (const [i, receipt] of receipts.entries())
+  for (const [i, receipt] of receipts.entries()) {
     digests.set(receiptDigest(chain, ledger.catalog, summarise(chain, ledger, receipt)), i * DIGEST_BYTES);
+  }
   return digests;
 }
 

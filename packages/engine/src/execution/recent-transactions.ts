@@ -132,7 +132,7 @@ export class RecentTransactions {
       this.firstBlock = firstBlock;
     });
     const expired: Height[] = [];
-    for (let block = this.blocks[this.firstBlock]; block !== undefined && block.expiresAt < now; ) {
+    for (let block = this.blocks[this.firstBlock]; block !== undefined && block.expiresAt < now;) {
       this.markers.expireBefore(block.markersEnd);
       expired.push(block.height);
       block = this.blocks[++this.firstBlock];

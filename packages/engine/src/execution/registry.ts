@@ -104,7 +104,8 @@ export function schemaOf(entries: readonly Entry[]): Schema<Named> {
 }
 
 function assertDistinct(entries: readonly Entry[], label: string): void {
-  const [names, numbers] = [entries.map((it) => it.name), entries.map((it) => it.number)];
+  const names = entries.map((it) => it.name);
+  const numbers = entries.map((it) => it.number);
   assertUnique(`${label} name`, names);
   assertUnique(`${label} number`, numbers, names);
   assert(Math.min(...numbers) > 0, `${label} numbers must be positive`);
@@ -164,7 +165,8 @@ export function createRegistry(
 ): Registry {
   const actions = modules.flatMap((it) => it.actions ?? []);
   // G-1: an action is validated when its proposal opens, and emits its events when the proposal executes.
-  const [actionCodes, actionEvents] = [actions.flatMap((it) => it.codes), actions.flatMap((it) => it.events)];
+  const actionCodes = actions.flatMap((it) => it.codes);
+  const actionEvents = actions.flatMap((it) => it.events);
   const operations = modules
     .flatMap(operationsOf)
     .map((it) => (it.name === "proposal.open" ? { ...it, codes: [...it.codes, ...actionCodes] } : it))

@@ -17,7 +17,11 @@ const INITIAL_BUCKETS = 256;
 const MARKERS_PER_BUCKET_MAX = 2;
 
 /** The words of a marker. `LINK` is the distance to the previous marker in its bucket, or 0. */
-const [HASH, LINK, AT_FIRST, AT_SECOND, SENDER] = [0, 1, 2, 3, 4];
+const HASH = 0;
+const LINK = 1;
+const AT_FIRST = 2;
+const AT_SECOND = 3;
+const SENDER = 4;
 const MARKER_WORDS = 5;
 /** Positions start at 1, so that an empty bucket holds an expired position. */
 const FIRST_POSITION = 1;

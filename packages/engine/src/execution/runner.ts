@@ -132,12 +132,14 @@ export class Runner {
   /** `sendersLeft` returns the senders of this transaction and of all later ones in the block. */
   runTransaction(transaction: Transaction, time: Nanos, sendersLeft: () => readonly Uint8Array[]): Receipt {
     const { context, overlay, recent } = this.deps;
-    if (this.work.needsShares)
+    if (this.work.needsShares) {
       this.work.divideAmong(new Map(sendersLeft().map((it) => this.companyAndRegistrarOf(it))));
+    }
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
-    if (transaction.chainId !== context.chain.chainId)
+    if (transaction.chainId !== context.chain.chainId) {
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
+    }
     recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
     const meter = new StorageMeter(this.deps, transaction, charged, time);
@@ -214,8 +216,9 @@ export class Runner {
     const { sender, at, validUntil, ops } = transaction;
     if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
     if (now < subtractNanos(at, context.parameter("skew"))) return new Refusal("NOT_YET_VALID", { at });
-    if (validUntil > addNanos(at, context.parameter("window")))
+    if (validUntil > addNanos(at, context.parameter("window"))) {
       return new Refusal("VALID_TOO_LONG", { validUntil });
+    }
     if (now > validUntil) return new Refusal("EXPIRED", { validUntil });
     // L-54: otherwise a party could act on a deadline that is about to move.
     const { movesLeft } = this.deps.timers;
@@ -268,9 +271,10 @@ export class Runner {
   private minCostOf({ ops, bytes }: Transaction): number {
     const { context, ledger } = this.deps;
     let cost = 0;
-    for (const { kind } of ops)
+    for (const { kind } of ops) {
       cost +=
         ledger.registry.operation(kind).verifiesChip === true ? context.work.prices.chipOperationUnits : 1;
+    }
     return Math.max(cost, context.work.costOfBytes(bytes));
   }
 
@@ -367,11 +371,13 @@ function checkOperation(
   if (operation.isRetired === true) return new Refusal("KIND_RETIRED", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
   const domain = ledger.registry.neededDomains.get(op.kind);
-  if (domain !== undefined && !hasOptionalDomain(overlay, domain))
+  if (domain !== undefined && !hasOptionalDomain(overlay, domain)) {
     return new Refusal("DOMAIN_DISABLED", { domain });
+  }
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number))
+  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) {
     return new Refusal("KIND_WITHDRAWN", {});
+  }
   const code = checkPermission(overlay, actor, operation, op);
   return code === undefined ? undefined : new Refusal(code, {});
 }

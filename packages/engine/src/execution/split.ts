@@ -39,8 +39,9 @@ export function split<Name>(
   });
   let leftover = BigInt(amount) - parts.reduce((sum, part) => sum + part.amount, 0n);
   const ranked = [...parts].sort(compareRemainders);
-  for (let i = 0; leftover > 0n; i++, leftover--)
+  for (let i = 0; leftover > 0n; i++, leftover--) {
     must(ranked[i], "a part for each leftover unit").amount += 1n;
+  }
   return parts.map((part) => ({ name: part.name, amount: Amount.of(Number(part.amount)) }));
 }
 

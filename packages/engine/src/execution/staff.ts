@@ -97,8 +97,9 @@ export function finishStaffTransaction(
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
   if (approval === undefined) {
-    if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost))
+    if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost)) {
       refuse("APPROVAL_NEEDED", { ...cost, ...cause, ...totalsOf(goods) });
+    }
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
     check(effect === undefined, "APPROVER_GRANT", { ...cause });
@@ -112,8 +113,9 @@ export function finishStaffTransaction(
   for (const [opIndex, op] of ops.entries()) {
     const { number: operation, objects } = registry.operation(op.kind);
     const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
-    for (const record of [...(objects?.(op) ?? []), ...created])
+    for (const record of [...(objects?.(op) ?? []), ...created]) {
       addAction(ctx, record, { ...who, operation });
+    }
   }
   const last = operations.findLast((it) => it.isUnlogged !== true);
   if (last === undefined) return;
@@ -178,8 +180,9 @@ export function useGrants(
   });
   for (const it of counted) {
     const account = accounts.find(({ effect, unit }) => effect === it.effect && unit === it.size?.unit);
-    if (account === undefined || it.size === undefined || it.size.quantity > account.max - account.quantity)
+    if (account === undefined || it.size === undefined || it.size.quantity > account.max - account.quantity) {
       return { ungranted: it };
+    }
     account.quantity = Quantity.of(account.quantity + it.size.quantity);
   }
   const totals = accounts.map(({ effect, quantity, unit }) => ({ effect, quantity, unit }));

@@ -52,7 +52,12 @@ export type StateHead = ValueOf<typeof stateHead>;
 export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
 export type ImportProgress = ValueOf<typeof importProgress>;
 
-const [HEAD, LIST, IMPORT, TREE, CHANGED, IMPORT_RUNS] = [1, 2, 3, 4, 5, 6];
+const HEAD = 1;
+const LIST = 2;
+const IMPORT = 3;
+const TREE = 4;
+const CHANGED = 5;
+const IMPORT_RUNS = 6;
 
 /** T-15: at least one of this many flushes saves the tree. A restart repeats the updates of the others. */
 export const FLUSHES_PER_TREE_SAVE = 16;
@@ -223,8 +228,9 @@ export class StateStore {
   ): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
-    if (head === undefined)
+    if (head === undefined) {
       return isStoreEmpty(catalog, store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
+    }
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
@@ -398,8 +404,9 @@ export function* diffStores(catalog: Catalog, from: Reader, to: Reader): Iterabl
     const target = to.entries(number)[Symbol.iterator]();
     let next = target.next();
     for (const { key, value } of from.entries(number)) {
-      for (; next.done !== true && compareBytes(next.value.key, key) < 0; next = target.next())
+      for (; next.done !== true && compareBytes(next.value.key, key) < 0; next = target.next()) {
         yield next.value;
+      }
       const existsInTarget = next.done !== true && equalBytes(next.value.key, key);
       if (!existsInTarget) yield { key, value: undefined };
       else {

@@ -140,7 +140,8 @@ export function maxChangesPerEpoch(n: number): number {
  * starve them. Ties are broken by admission time, then by key.
  */
 function byAdmission(a: Member, b: Member): number {
-  const [isRotationA, isRotationB] = [a.replaces !== undefined, b.replaces !== undefined];
+  const isRotationA = a.replaces !== undefined;
+  const isRotationB = b.replaces !== undefined;
   if (isRotationA !== isRotationB) return isRotationA ? 1 : -1;
   if (a.since !== b.since) return a.since < b.since ? -1 : 1;
   return compareBytes(a.key, b.key);
@@ -324,9 +325,11 @@ export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void
 export function removeValidator(state: StateWriter, key: Uint8Array): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   dropReplacement(state, key);
-  if (includesId(readValidatorSet(state).current, key))
+  if (includesId(readValidatorSet(state).current, key)) {
     state.put(validators, key, { ...record, status: "LEAVING" });
-  else dropMember(state, key);
+  } else {
+    dropMember(state, key);
+  }
 }
 
 function dropMember(state: StateWriter, key: Uint8Array): void {

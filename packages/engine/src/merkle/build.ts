@@ -48,10 +48,12 @@ export function buildTree(
 }
 
 function* hashedBatches(keying: TreeKeying, entries: Iterable<EntryChange>): Iterable<ChangeList> {
-  const [hasher, changes] = [new EntryHasher(keying), new ChangeList()];
+  const hasher = new EntryHasher(keying);
+  const changes = new ChangeList();
   const batch: EntryChange[] = [];
-  for (const entry of entries)
+  for (const entry of entries) {
     if (batch.push(entry) === BATCH_ENTRIES) yield hasher.changesOf(batch.splice(0), changes);
+  }
   yield hasher.changesOf(batch, changes);
 }
 
@@ -112,7 +114,7 @@ function* takeIfAtLeast(changes: ChangeList, length: number): Iterable<ChangeLis
 function addLeaves(changes: ChangeList, encoded: Uint32Array): void {
   // The changes keep views of the keys.
   const words = encoded.slice();
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const { key, hashesAt } = decodeLeaf(words, at);
     changes.add(key, words, hashesAt, words, hashesAt + WORDS_PER_DIGEST);
     at += encodedLeafWords(key.length);

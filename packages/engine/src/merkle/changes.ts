@@ -98,7 +98,8 @@ export function sortedIndexes({ rows, length }: ChangeList): Uint32Array {
     ranks[index] = (word >>> (32 - PREFIX_BITS)) * CHANGES_MAX + index;
   }
   ranks.sort();
-  const [prefixes, indexes] = [new Uint32Array(length), new Uint32Array(length)];
+  const prefixes = new Uint32Array(length);
+  const indexes = new Uint32Array(length);
   for (let i = 0; i < length; i++) {
     const rank = ranks[i] ?? 0;
     const prefix = Math.floor(rank / CHANGES_MAX);
@@ -116,12 +117,13 @@ export function findSameKey(
   other: ChangeList,
   index: number,
 ): number | undefined {
-  for (let from = 0, end = sorted.length; from < end; ) {
+  for (let from = 0, end = sorted.length; from < end;) {
     const middle = (from + end) >>> 1;
     const candidate = sorted[middle] ?? 0;
     let order = 0;
-    for (let i = 0; order === 0 && i < DIGEST_BYTES; i++)
+    for (let i = 0; order === 0 && i < DIGEST_BYTES; i++) {
       order = byteAt(rows, candidate * LEAF_BYTES + i) - byteAt(other.rows, index * LEAF_BYTES + i);
+    }
     if (order === 0) return candidate;
     if (order < 0) from = middle + 1;
     else end = middle;
@@ -134,7 +136,7 @@ export function keyAt(rows: Uint8Array, index: number): Uint8Array {
 }
 
 function sortTies(rows: Uint8Array, indexes: Uint32Array, prefixes: Uint32Array): void {
-  for (let from = 0; from < indexes.length; ) {
+  for (let from = 0; from < indexes.length;) {
     let end = from + 1;
     while (end < indexes.length && prefixes[end] === prefixes[from]) end++;
     if (end - from > 1) {

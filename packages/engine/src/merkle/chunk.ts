@@ -123,8 +123,9 @@ function subtreeDigest(hasher: Hasher, leaves: readonly Leaf[], rootDepth: numbe
   const batch = new PairBatch(hasher);
   for (const [height, slots] of slotsByHeight.entries()) {
     const flush = () => batch.flush(words, bytes, NOT_KIND_BIT, height === 0 ? KIND_BIT : 0);
-    for (const slot of slots)
+    for (const slot of slots) {
       if (batch.add(words, (refs[slot] ?? 0) * WORDS_PER_ROW, slot * WORDS_PER_DIGEST)) flush();
+    }
     flush();
   }
   return toDigest(copyBytes(bytes, 0, DIGEST_BYTES));
@@ -134,8 +135,9 @@ function validateLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, C
   if (leaves.length > CHUNK_LEAVES_MAX) return reject("CHUNK_TOO_MANY", { leaves: leaves.length });
   for (const [at, { keyHash }] of leaves.entries()) {
     const before = leaves[at - 1];
-    if (before !== undefined && compareBytes(before.keyHash, keyHash) >= 0)
+    if (before !== undefined && compareBytes(before.keyHash, keyHash) >= 0) {
       return reject("CHUNK_ORDER", { at });
+    }
     if (!equalBytes(toPrefix(keyHash, prefix.depth).bits, prefix.bits)) return reject("CHUNK_PREFIX", { at });
   }
   return true;
@@ -157,8 +159,9 @@ export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Resu
   }
   const result = validateLeaves(proof, leaves);
   if (isRejection(result)) return result;
-  if (isCollapsed(proof, siblingDepth, leaves.length))
+  if (isCollapsed(proof, siblingDepth, leaves.length)) {
     return reject("CHUNK_COLLAPSED", { depth: proof.depth });
+  }
   const digest = subtreeDigest(hasher, leaves, proof.depth);
   const matchesRoot = equalBytes(computeRoot(hasher, proof.bits, proof.depth, digest, proof), root);
   if (!matchesRoot) return reject("CHUNK_ROOT", { leaves: leaves.length });

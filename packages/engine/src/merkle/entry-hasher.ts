@@ -91,8 +91,9 @@ export class EntryHasher {
   salt(changes: ChangeList): ChangeList {
     let first = 0;
     while (first < changes.length && changes.removals[first] === 1) first++;
-    for (; first < changes.length; first += BATCH_ENTRIES)
+    for (; first < changes.length; first += BATCH_ENTRIES) {
       this.#saltRows(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
+    }
     return changes;
   }
 
@@ -111,11 +112,14 @@ export class EntryHasher {
 
   /** Replaces d with the value hash in `count` rows. The result in the row of a removal is never read. */
   #saltRows(rows: Uint32Array, first: number, count: number): void {
-    const [saltInputs, valueInputs, digests] = [this.#saltInputs, this.#valueInputs, this.#digests];
+    const saltInputs = this.#saltInputs;
+    const valueInputs = this.#valueInputs;
+    const digests = this.#digests;
     const valueAt = (i: number) => (first + i) * WORDS_PER_ROW + WORDS_PER_DIGEST;
     this.#hashRows(rows, first, count);
-    for (let i = 0; i < count; i++)
+    for (let i = 0; i < count; i++) {
       copyDigest(saltInputs, i * WORDS_PER_ROW + WORDS_PER_DIGEST, digests, i * WORDS_PER_DIGEST);
+    }
     this.#hashRows(saltInputs, 0, count);
     for (let i = 0; i < count; i++) {
       copyDigest(valueInputs, i * WORDS_PER_ROW, digests, i * WORDS_PER_DIGEST);

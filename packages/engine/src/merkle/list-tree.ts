@@ -42,7 +42,9 @@ export function listSiblings(
   end: number,
 ): readonly Digest[] {
   const siblings: Digest[] = [];
-  let [level, from, to] = [list, first, end];
+  let level = list;
+  let from = first;
+  let to = end;
   while (level.length > DIGEST_BYTES) {
     if (from % 2 === 1) siblings.push(digestAt(level, from - 1));
     if (to % 2 === 1 && to * DIGEST_BYTES < level.length) siblings.push(digestAt(level, to));

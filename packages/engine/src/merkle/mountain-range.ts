@@ -51,8 +51,9 @@ export function appendLeaf(hasher: Hasher, appended: AppendedLeaf): MountainRang
 function treeOf(size: number, index: number): { readonly peak: number; readonly levels: number } {
   let peak = 0;
   let levels = PEAKS_MAX - 1;
-  for (; levels > 0 && hasBit(size, levels) === hasBit(index, levels); levels--)
+  for (; levels > 0 && hasBit(size, levels) === hasBit(index, levels); levels--) {
     if (hasBit(size, levels)) peak++;
+  }
   return { peak, levels };
 }
 

@@ -27,9 +27,12 @@ const PAGE_LEVELS = 4;
 /** A page with this many links and leaves or fewer would not be worth its read, and stays in its parent. */
 const MERGED_ITEMS_MAX = 4;
 /** The first word of an item. A lower value is the key length of a leaf. */
-const [NODE, EMPTY, LINK] = [0x1_0000, 0x1_0001, 0x1_0002];
+const NODE = 0x1_0000;
+const EMPTY = 0x1_0001;
+const LINK = 0x1_0002;
 /** The tag, two words of address, and the digest. */
-const [LINK_DIGEST_AT, LINK_WORDS] = [3, 3 + WORDS_PER_DIGEST];
+const LINK_DIGEST_AT = 3;
+const LINK_WORDS = 3 + WORDS_PER_DIGEST;
 const WORD_RANGE = 0x1_0000_0000;
 /** Holds the unfinished pages of the deepest possible path, with keys of the largest size. */
 const BUFFER_WORDS = 1024 * 1024;
@@ -109,9 +112,9 @@ export class PageCodec {
     const { words, refs } = this.#nodes;
     let invalid: number | undefined;
     for (const { slot, spare } of this.#unverified.splice(0)) {
-      if (equalDigests(words, spare * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST))
+      if (equalDigests(words, spare * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST)) {
         refs[slot] = refs[spare] ?? 0;
-      else {
+      } else {
         this.unload(spare);
         invalid = slot;
       }

@@ -11,7 +11,8 @@ import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
 /** A cursor is the first 30 bits of a key hash. It never stops inside a deeper subtree, whose width is 0. */
 const CURSOR_RANGE = 1 << 30;
 /** One eviction frees this share of the cache, but no more than these bytes, so that its pause is short. */
-const [EVICTED_SHARE, EVICTED_BYTES_MAX] = [1 / 8, 8 * 1024 * 1024];
+const EVICTED_SHARE = 1 / 8;
+const EVICTED_BYTES_MAX = 8 * 1024 * 1024;
 /** The rest of the current lap, one lap that clears every mark, and one that evicts. */
 const EVICTION_LAPS_MAX = 3;
 /** Compaction visits this many pages for each page that an update replaces. A higher rate needs less disk. */
@@ -90,8 +91,9 @@ export class Pager {
   search(slot: number, depth: number, keyHash: Uint8Array): LeafLocation | undefined {
     if (!this.#hasBeenFull || this.#nodes.refs[slot] !== ON_DISK) return undefined;
     const page = this.#read(slot);
-    if (!hasLinks(page) || ++this.#searches % SEARCHES_PER_LOAD !== 0)
+    if (!hasLinks(page) || ++this.#searches % SEARCHES_PER_LOAD !== 0) {
       return searchPages(page, depth, keyHash, this.#readAt);
+    }
     this.#load(slot, page);
     return undefined;
   }

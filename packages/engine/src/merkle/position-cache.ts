@@ -10,7 +10,8 @@ const SLOT_BITS = 14;
 /** Longer keys are rare, and are not cached. */
 const CACHED_KEY_BYTES_MAX = 63;
 /** A slot has the key hash, the key's length and the key. The length of an unused slot is zero. */
-const [LENGTH_AT, KEY_AT] = [DIGEST_BYTES, DIGEST_BYTES + 1];
+const LENGTH_AT = DIGEST_BYTES;
+const KEY_AT = DIGEST_BYTES + 1;
 const SLOT_BYTES = KEY_AT + CACHED_KEY_BYTES_MAX;
 /** 2³² divided by the golden ratio. Multiplying by it mixes every bit into the high bits. */
 const MIXER = 0x9e37_79b1;

@@ -67,9 +67,11 @@ export function toPath(siblings: readonly Uint8Array[]): Path {
 
 /** Checks that the path is canonical and returns its depth: one more than that of its deepest sibling. */
 export function validatePath({ filled, siblings }: Path): Result<number, "PROOF_FORM"> {
-  if (filled.length > TREE_DEPTH_MAX / 8 || filled.at(-1) === 0)
+  if (filled.length > TREE_DEPTH_MAX / 8 || filled.at(-1) === 0) {
     return reject("PROOF_FORM", { filledBytes: filled.length });
-  let [depth, count] = [0, 0];
+  }
+  let depth = 0;
+  let count = 0;
   for (let at = 0; at < 8 * filled.length; at++) {
     if (bitAt(filled, at) === 0) continue;
     depth = at + 1;
@@ -198,16 +200,18 @@ export function verifyProof(
 ): Result<ProvenClaim, ProofCode> {
   const { key, value } = claim;
   if (isBlindedKey(key) && value === undefined) return reject("PROOF_BLINDED");
-  if (proof.kind === "unproven" || proof.kind === "unlisted")
+  if (proof.kind === "unproven" || proof.kind === "unlisted") {
     return reject("PROOF_OTHER_KIND", { kind: proof.kind });
+  }
   const depth = validatePath(proof);
   if (isRejection(depth)) return depth;
   const keyHash =
     proof.kind === "blinded" ? blindedKeyHashOf(hasher, proof.blinding, key) : keyHashOf(hasher, key);
   const end = terminalDigest(hasher, keyHash, claim, proof, depth);
   if (isRejection(end)) return end;
-  if (!equalBytes(computeRoot(hasher, keyHash, depth, end, proof), root))
+  if (!equalBytes(computeRoot(hasher, keyHash, depth, end, proof), root)) {
     return reject("PROOF_ROOT", { depth });
+  }
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the brand
   return claim as ProvenClaim;
 }

@@ -218,7 +218,7 @@ export class StateTree {
   /** Every leaf in key hash order. The tree must not be modified during iteration. */
   *leaves(): Generator<KeyedLeaf> {
     const version = this.#version;
-    for (let from: Uint8Array | undefined = FIRST_KEY_HASH; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = FIRST_KEY_HASH; from !== undefined;) {
       const { leaves, next } = this.subtreeAt(from, LISTED_LEAVES);
       for (const leaf of leaves) {
         assert(this.#version === version, "the tree was modified during iteration");

@@ -90,7 +90,8 @@ export class Updater {
     this.prefetchSink = mixed;
     for (let i = 0; i < indexes.length; i++) {
       const index = indexes[i] ?? 0;
-      const [from, at] = [index * WORDS_PER_ROW, i * WORDS_PER_ROW];
+      const from = index * WORDS_PER_ROW;
+      const at = i * WORDS_PER_ROW;
       copyDigest(this.#leafWords, at, rows, from);
       this.#keys[i] = changes.keys[index] ?? NO_KEY;
       const isRemoval = changes.removals[index] === 1;
@@ -218,7 +219,8 @@ export class Updater {
     if (bitAt(keys, depth, start * BYTES_PER_ROW) === 1) return start;
     if (end - start === 1) return end;
     if (bitAt(keys, depth, (end - 1) * BYTES_PER_ROW) === 0) return end;
-    let [left, right] = [start, end - 1];
+    let left = start;
+    let right = end - 1;
     while (right - left > 1) {
       const middle = (left + right) >>> 1;
       if (bitAt(keys, depth, middle * BYTES_PER_ROW) === 0) left = middle;

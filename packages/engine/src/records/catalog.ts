@@ -106,11 +106,13 @@ function parametersOf(
   const entries = parts.flatMap((it) => Object.entries(it.parameters));
   const retired = parts.flatMap((it) => Object.entries(it.retired?.parameters ?? {}));
   const all = [...entries.map(([name, it]) => [name, it.number] as const), ...retired];
-  const [names, numbers] = [all.map(([name]) => name), all.map(([, number]) => number)];
+  const names = all.map(([name]) => name);
+  const numbers = all.map(([, number]) => number);
   assertUnique("parameter name", names);
   assertUnique("parameter number", numbers, names);
-  for (const [name, { defaultValue, min, max }] of entries)
+  for (const [name, { defaultValue, min, max }] of entries) {
     assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
+  }
   const byName = new Map(entries);
   return {
     retiredParameters: retired,

@@ -44,12 +44,13 @@ export class Snapshot {
   chunk(keyHash: Uint8Array): Uint8Array {
     const { commitment, reader } = this.state;
     const secret = rotationAt(viewOf(reader), this.head.height)?.digest;
-    for (let leavesMax = this.limits.leaves; ; ) {
+    for (let leavesMax = this.limits.leaves; ;) {
       const { depth, siblings, leaves } = commitment.tree.subtreeAt(keyHash, leavesMax);
       const entries = commitment.entriesOf(leaves, reader);
       const proof = { ...toPrefix(keyHash, depth), ...toPath(siblings) };
-      if (fitIn(entries, this.limits.bytes) || leaves.length === 1)
+      if (fitIn(entries, this.limits.bytes) || leaves.length === 1) {
         return encode(snapshotChunk, { proof, leaves: entries, secret });
+      }
       leavesMax = leaves.length - 1;
     }
   }

@@ -114,8 +114,9 @@ export class SnapshotImport {
     if (isStoreEmpty(catalog, store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
     const unfinished = readImportProgress(store)?.head;
     const stored = unfinished ?? headOf(store);
-    if (stored?.height === head.height && equalBytes(stored.root, head.root))
+    if (stored?.height === head.height && equalBytes(stored.root, head.root)) {
       return new SnapshotImport(catalog, chain, store, head, paging);
+    }
     return unfinished ? reject("IMPORT_OTHER", { height: unfinished.height }) : reject("IMPORT_NOT_EMPTY");
   }
 

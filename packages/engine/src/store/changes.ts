@@ -42,8 +42,9 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
   });
   const sorted: Write[] = [];
   // The keyspace number is also the key prefix.
-  for (const [, writes] of [...byKeyspace].sort(([a], [b]) => a - b))
+  for (const [, writes] of [...byKeyspace].sort(([a], [b]) => a - b)) {
     for (const write of presort(writes).sort((a, b) => compareBytes(a.key, b.key))) sorted.push(write);
+  }
   return sorted;
 }
 

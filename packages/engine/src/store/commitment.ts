@@ -183,8 +183,9 @@ export class TreeCommitment implements Commitment {
    * only when it is complete. The last update can no longer be undone.
    */
   prepareResalt(keying: TreeKeying, reader: Pick<Reader, "get">): number {
-    if (this.next === undefined || !equalBytes(this.next.commitment.keying.secret, keying.secret))
+    if (this.next === undefined || !equalBytes(this.next.commitment.keying.secret, keying.secret)) {
       this.next = { commitment: new TreeCommitment(keying, this.paging), cursor: FIRST_KEY_HASH };
+    }
     const { next } = this;
     this.previousRoot = undefined;
     if (next.cursor !== undefined) {
@@ -200,8 +201,9 @@ export class TreeCommitment implements Commitment {
     // A node can hold two secrets that are not yet in force, and has prepared only the later one.
     const later =
       this.next && !equalBytes(this.next.commitment.keying.secret, keying.secret) ? this.next : undefined;
-    while (this.prepareResalt(keying, reader) < 1)
+    while (this.prepareResalt(keying, reader) < 1) {
       this.onResaltProgress?.(this.next?.commitment.tree.size ?? 0, this.tree.size);
+    }
     const { tree, entries } = must(this.next, "the tree of the next secret").commitment;
     [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, later];
   }

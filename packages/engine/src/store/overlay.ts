@@ -186,8 +186,9 @@ export class Overlay implements StateView {
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((wasStored, index) => {
         const record = entries.values[index];
-        if (wasStored || record !== undefined)
+        if (wasStored || record !== undefined) {
           changes.push({ space, keys: entries.keys, index, record, wasStored });
+        }
       });
       changed.clear();
     }

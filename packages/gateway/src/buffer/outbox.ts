@@ -22,8 +22,9 @@ export function openOutbox(database: Database, name: string): RunOutbox {
     replace: async (key, previous, { fingerprint, bytes }, required = []) =>
       database.transaction(() => {
         const isUnchanged = hasEntries(read, [[key, previous], ...required]);
-        if (isUnchanged)
+        if (isUnchanged) {
           database.run("INSERT OR REPLACE INTO outbox VALUES (?, ?, ?, ?)", [name, key, fingerprint, bytes]);
+        }
         return isUnchanged;
       }),
   };

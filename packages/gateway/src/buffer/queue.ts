@@ -75,8 +75,9 @@ export class Queue {
       "INSERT INTO events (series, starts, ends, tag, status, size, body, telemetry) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
       [series, from, to, tag, status, size, toStored(eventBody, body), telemetry ?? null],
     );
-    if (this.database.get("SELECT 1 WHERE last_insert_rowid() % ? = 0", [PRUNE_EVERY]) !== undefined)
+    if (this.database.get("SELECT 1 WHERE last_insert_rowid() % ? = 0", [PRUNE_EVERY]) !== undefined) {
       this.prune();
+    }
   }
 
   /** The event of a series that started last, at or before `time`. */

@@ -1,8 +1,9 @@
 /** The value at a path in parsed data of an unknown shape. Undefined if there is none. */
 export function field(data: unknown, ...path: readonly string[]): unknown {
   let value = data;
-  for (const key of path)
+  for (const key of path) {
     value = typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined;
+  }
   return value;
 }
 

@@ -29,8 +29,9 @@ export function parseTimestamp(text: string): Nanos | undefined {
   const [, date, clock, fraction = "", zone = "Z"] = TIMESTAMP.exec(text) ?? [];
   const seconds = timeFromMs(Date.parse(`${date}T${clock}${zone}`));
   // `Date` moves 30 February into March.
-  if (seconds === undefined || !new Date(`${date}T00:00:00Z`).toISOString().startsWith(`${date}`))
+  if (seconds === undefined || !new Date(`${date}T00:00:00Z`).toISOString().startsWith(`${date}`)) {
     return undefined;
+  }
   return Nanos.of(seconds + BigInt(fraction.padEnd(NANOSECOND_DIGITS, "0").slice(0, NANOSECOND_DIGITS)));
 }
 

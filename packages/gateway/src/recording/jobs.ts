@@ -41,12 +41,13 @@ function currentJob(active: readonly MachineJob[]): MachineJob {
     active,
   ];
   const [job, ...others] = groups.find((it) => it.length > 0) ?? [];
-  if (job === undefined)
+  if (job === undefined) {
     throw new InputError(
       "the machine has no open job",
       "Open one with `touchmark production job create`, and run `touchmark production gateway retry`.",
       "NOT_FOUND",
     );
+  }
   if (others.length === 0) return job;
   // A machine's key cannot search by the prefix of an id.
   const names = [job, ...others].map((it) => idToText("job", it.id)).join(", ");

@@ -34,11 +34,12 @@ async function startedJob(
 ): Promise<MachineJob> {
   const { client, run, machine, event } = recording;
   const job = await assignJob(client, machine, event, body);
-  if (job.status === "OPEN")
+  if (job.status === "OPEN") {
     await run.submit(`start ${idToText("job", job.id)}`, async () => {
       const content = body.content ?? (await client.require(designVersions, job.version)).contentDigest;
       return op("job.start", { job: job.id, content });
     });
+  }
   return job;
 }
 
@@ -80,12 +81,13 @@ async function stepName(client: TaskClient, job: MachineJob, { name, outcome }: 
 async function stepOp(recording: Recording, body: BodyOf<"step">): Promise<Op> {
   const { from, to } = recording.event;
   const job = await startedJob(recording, body);
-  if (job.status !== "OPEN" && job.status !== "RUNNING")
+  if (job.status !== "OPEN" && job.status !== "RUNNING") {
     throw new InputError(
       `${shortId("job", job.id)} has ended`,
       "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",
       "WRONG_STATUS",
     );
+  }
   const step = await stepName(recording.client, job, body);
   const telemetryRoot = await storeTelemetry(recording);
   return op("job.step", { job: job.id, step, paramsDigest: body.paramsDigest, telemetryRoot, from, to });
@@ -95,12 +97,13 @@ async function batchOp(recording: Recording, body: BodyOf<"batch">): Promise<Op>
   const { client } = recording;
   const job = await startedJob(recording, body);
   const isCounted = unitOfVersion(await client.require(designVersions, job.version)) === "pcs";
-  if (!isCounted || body.pieces > job.quantity - job.made)
+  if (!isCounted || body.pieces > job.quantity - job.made) {
     throw new InputError(
       `${shortId("job", job.id)} does not have ${body.pieces} pieces left to make`,
       "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",
       "QUANTITY_EXCEEDED",
     );
+  }
   return op("job.produce", {
     job: job.id,
     units: [],
@@ -119,11 +122,12 @@ async function batchOp(recording: Recording, body: BodyOf<"batch">): Promise<Op>
 async function readingOp({ client, meterKeys, event }: Recording, body: BodyOf<"reading">): Promise<Op> {
   const { unit } = body;
   const device = meterKeys.get(idToText("unit", unit));
-  if (device === undefined)
+  if (device === undefined) {
     throw new InputError(
       `the configuration has no meter key for ${shortId("unit", unit)}`,
       "Add its `meters` rule again, restart the gateway and run `touchmark production gateway retry`.",
     );
+  }
   const values = body.values.map(({ meter, value }) => ({ meter: parseMeter(meter), value }));
   return op("meter.submit", await signReading(client.chainId, device, { unit, at: event.to, values }));
 }

@@ -38,23 +38,25 @@ function isRefusal(error: unknown): boolean {
 /** The events in a buffer are valid only for the chain and the machine that they were collected for. */
 export function bindBuffer(database: Database, name: "chain" | "machine", value: string): void {
   const bound = database.setting(name) ?? value;
-  if (bound !== value)
+  if (bound !== value) {
     throw new InputError(
       `the buffer belongs to the ${name} ${bound}, not to ${value}`,
       `Check --as and --network, or choose another \`buffer.directory\` for this ${name}.`,
     );
+  }
   database.setSetting(name, value);
 }
 
 /** Returns the machine of the client's key. Throws if there is none. */
 export async function requireMachine(client: TaskClient): Promise<Id<"mach">> {
   const machine = await actingMachine(client);
-  if (machine === undefined)
+  if (machine === undefined) {
     throw new InputError(
       "the key does not belong to a machine",
       "Pass --as with the key that `touchmark production machine create` created.",
       "UNKNOWN_SENDER",
     );
+  }
   return machine;
 }
 

@@ -47,9 +47,11 @@ function startRun({ counter, size, idle, prefix }: BatchSettings, context: RuleC
     const added = value - (total ?? value);
     [total, at] = [value, time];
     if (open !== undefined && (added < 0 || time < open.to || time - open.to >= idle)) endBatch();
-    if (added > STOCK_PIECES_MAX) context.reject({ reason: `${counter} rose too far`, data: `${value}` });
-    else if (added > 0)
+    if (added > STOCK_PIECES_MAX) {
+      context.reject({ reason: `${counter} rose too far`, data: `${value}` });
+    } else if (added > 0) {
       open = { pieces: (open?.pieces ?? 0) + added, from: open?.from ?? time, to: time, seenAt: now() };
+    }
     if (open !== undefined && open.pieces >= size) endBatch();
   };
   return {

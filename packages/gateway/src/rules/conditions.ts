@@ -32,8 +32,9 @@ function reporter({ queue, input }: RuleContext): (condition: Omit<Condition, "k
     counts.set(`${level} ${moment}`, count);
     lastLevels.set(moment, level);
     const before = queue.latest(series, time)?.body;
-    if ((before?.kind === "condition" ? before.level : "normal") !== level)
+    if ((before?.kind === "condition" ? before.level : "normal") !== level) {
       queue.add({ series, from: time, to: time, tag: count === 1 ? level : `${level} ${count}`, body });
+    }
   };
 }
 
@@ -55,8 +56,9 @@ export const reportedConditions: Rule = (context) => {
 function readTest(section: ConfigSection): (context: RuleContext, it: Observation) => boolean | undefined {
   const states = section.texts("is");
   const [above, below] = ["above", "below"].map((key) => section.parsed(key, "a number", parseNumber));
-  if ((states === undefined) === ((above ?? below) === undefined))
+  if ((states === undefined) === ((above ?? below) === undefined)) {
     section.fail("observation", "expected either `is`, or one or both of `above` and `below`");
+  }
   if (states !== undefined) return (_, { value }) => isOneOf(value, states);
   return (context, observation) => {
     const value = numberOf(context, observation);
@@ -76,8 +78,9 @@ export function readConditionRule(section: ConfigSection): Rule {
         if (item.kind !== "observation" || !isOneOf(item.name, [name])) return;
         const isActive = test(context, item);
         const message = `${name} is ${item.value}`;
-        if (isActive !== undefined)
+        if (isActive !== undefined) {
           report({ time: item.time, code, level: isActive ? level : "normal", message });
+        }
       },
     };
   };

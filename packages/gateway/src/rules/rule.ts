@@ -54,8 +54,9 @@ export function parseNumber(value: Value): number | undefined {
 /** A sensor without a value reports UNAVAILABLE, which is not an error. */
 export function numberOf(context: RuleContext, { name, value }: Observation): number | undefined {
   const number = parseNumber(value);
-  if (number === undefined && !isOneOf(value, ["UNAVAILABLE"]))
+  if (number === undefined && !isOneOf(value, ["UNAVAILABLE"])) {
     context.reject({ reason: `${name} is not a number`, data: `${value}` });
+  }
   return number;
 }
 
@@ -66,7 +67,8 @@ export function readScale(section: ConfigSection): (value: number) => number {
       const number = parseNumber(text);
       return number !== undefined && number > 0 ? number : undefined;
     }) ?? 1;
-  const [multiplier, divisor] = [factor("multiply-by"), factor("divide-by")];
+  const multiplier = factor("multiply-by");
+  const divisor = factor("divide-by");
   return (value) => (value * multiplier) / divisor;
 }
 

@@ -115,8 +115,9 @@ class StepRun implements RuleRun {
   }
 
   apply(item: Exclude<Item, { readonly kind: "malformed" }>): void {
-    if (this.open !== undefined && isClockError(this.open.from, item.time))
+    if (this.open !== undefined && isClockError(this.open.from, item.time)) {
       this.end(this.open.to, "interrupted");
+    }
     // A redelivered end of the previous step must not end this one.
     if (this.open !== undefined && item.time < this.open.from) this.hasLateItems = true;
     else if (item.kind === "observation") this.observe(item);
@@ -132,10 +133,11 @@ class StepRun implements RuleRun {
 
   save(): void {
     const { context, open, job, parameters, faultedAt } = this;
-    if (this.hasLateItems)
+    if (this.hasLateItems) {
       context.warn(
         "ignored data from before the current step. Unless it was sent twice, check the machine's clock",
       );
+    }
     saveState(context, this.series, stateSchema, { open, job, parameters, faultedAt });
   }
 
@@ -149,12 +151,15 @@ class StepRun implements RuleRun {
     const { state, running, completed, interrupted } = this.settings;
     this.remember(observation);
     const isState = isOneOf(name, state);
-    if (isState && this.open === undefined && isOneOf(value, running))
+    if (isState && this.open === undefined && isOneOf(value, running)) {
       this.start({ kind: "step-start", time });
+    }
     this.collect({ time, name, value });
-    if (isState && isOneOf(value, completed))
+    if (isState && isOneOf(value, completed)) {
       this.end(time, this.open?.isFaulted || this.faultTimes.has(time) ? "interrupted" : "completed");
-    else if (isState && isOneOf(value, interrupted)) this.end(time, "interrupted");
+    } else if (isState && isOneOf(value, interrupted)) {
+      this.end(time, "interrupted");
+    }
   }
 
   /** A machine may report its state and its program in any order at one time, or report the program late. */
@@ -162,12 +167,14 @@ class StepRun implements RuleRun {
     const { open, settings } = this;
     if (settings.job !== undefined && isOneOf(name, [settings.job])) {
       this.job = isOneOf(value, ["", "UNAVAILABLE"]) ? undefined : truncate(`${value}`, JOB_TEXT_BYTES_MAX);
-      if (open !== undefined && (time === open.from || open.job === undefined))
+      if (open !== undefined && (time === open.from || open.job === undefined)) {
         this.open = { ...open, job: this.job };
+      }
     } else if (isOneOf(name, settings.parameters)) {
       this.parameters = withParameter(this.parameters, name, `${value}`);
-      if (open !== undefined && (time === open.from || !open.parameters.some((it) => it.name === name)))
+      if (open !== undefined && (time === open.from || !open.parameters.some((it) => it.name === name))) {
         this.open = { ...open, parameters: withParameter(open.parameters, name, `${value}`) };
+      }
     }
   }
 
@@ -271,14 +278,16 @@ export function readStepRule(input: ConfigSection, defaults: StepDefaults | unde
     minDuration: section.duration("min-duration", Duration.of(0n), Duration.of(DAY)) ?? Duration.of(0n),
   };
   const { state, running, completed, interrupted } = settings;
-  for (const key of ["running", "completed"] as const)
+  for (const key of ["running", "completed"] as const) {
     if (state.length > 0 && settings[key].length === 0) section.missing(key);
+  }
   const both = running.find((it) => isOneOf(it, [...completed, ...interrupted]));
-  if (both !== undefined)
+  if (both !== undefined) {
     section.fail(
       "running",
       `${both} also ends a step`,
       "Set `completed` and `interrupted` to lists without it.",
     );
+  }
   return (context) => new StepRun(settings, context);
 }

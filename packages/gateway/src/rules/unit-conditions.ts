@@ -55,16 +55,18 @@ function startRun(settings: Settings, context: RuleContext): RuleRun {
       open !== undefined &&
       time > open.to &&
       (time - open.from >= every || open.bytes >= context.telemetryBytesMax)
-    )
+    ) {
       close();
+    }
     const before = open ?? { from: time, to: time, min: scaled, max: scaled, bytes: 0, openedAt: now() };
     // Only a later time closes an interval. The value of a rejected sample still counts for the range.
     const isFull = before.bytes >= TELEMETRY_BYTES_MAX;
-    if (isFull)
+    if (isFull) {
       context.reject({
         reason: `the time of ${name} does not advance. Check the machine's clock`,
         data: `${value}`,
       });
+    }
     open = {
       from: time < before.from ? time : before.from,
       to: time > before.to ? time : before.to,

@@ -65,12 +65,14 @@ export class EntryProcessor {
 
   private async outcomeOf(entry: Entry): Promise<Outcome> {
     const { kind, hold, reason, assignedTo } = entry;
-    if (kind === "credit" || (kind === "return" && (hold === undefined || assignedTo !== undefined)))
+    if (kind === "credit" || (kind === "return" && (hold === undefined || assignedTo !== undefined))) {
       return await this.mintOnce(entry, () => this.recipientOf(entry));
+    }
     if (reason !== undefined || hold === undefined) return reason ?? "unexpected-debit";
     if (kind === "rejection") return await this.reject(hold);
-    if (kind === "debit")
+    if (kind === "debit") {
       return this.bank.store.hasSettledDebit(hold) ? "withdrawal-mismatch" : this.burn(entry, hold);
+    }
     // A return shows that the payment was made, even if the statement with its debit has not arrived.
     const burned = await this.burn(entry, hold);
     const withdrawal = this.bank.withdrawals.get(hold);
@@ -98,8 +100,9 @@ export class EntryProcessor {
   private async reject(id: Id<"hold">): Promise<Outcome> {
     const { bank } = this;
     const hold = await readWithdrawal(bank, id);
-    if (hold === undefined)
+    if (hold === undefined) {
       return bank.withdrawals.get(id)?.status === "refunded" ? DONE : "withdrawal-mismatch";
+    }
     // Money that has left the account is refunded only when it comes back.
     if (bank.store.hasDebit(id)) return "withdrawal-mismatch";
     // BK-10: a forged rejection of a payment that the bank makes creates money, just as a forged credit does.
@@ -118,10 +121,11 @@ export class EntryProcessor {
     if (store.isReversed(entry)) return "reversed";
     // The table lacks a reference that was handed out before the database was lost.
     if (store.accountsOf(reference).length === 0 && !this.hasListedParticipants) {
-      for await (const page of ledger.participants())
+      for await (const page of ledger.participants()) {
         store.db.transaction(() => {
           for (const id of page) store.addReference(id, payInReference(id));
         });
+      }
       this.hasListedParticipants = true;
     }
     const [account, another] = store.accountsOf(reference);
@@ -130,7 +134,8 @@ export class EntryProcessor {
 
   /** BK-10: the ledger enforces this, but a refused transaction would cost the issuer's budget. */
   private async needsApproval(id: Digest, to: Id<"acct">, amount: number): Promise<boolean> {
-    const [{ ledger }, currency] = [this.bank, this.bank.account.code];
+    const { ledger } = this.bank;
+    const currency = this.bank.account.code;
     const credited = creditedToday(await ledger.get(dailyCredits, { currency }), ledger.now());
     if (credited + amount <= (await this.currency()).dailyLimit) return false;
     const approval = await ledger.get(creditApprovals, { currency, id });
@@ -153,15 +158,17 @@ export class EntryProcessor {
         assignedTo === undefined
           ? reference === undefined || reference === payInReference(first.to)
           : equalBytes(assignedTo, first.to);
-      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry))
+      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry)) {
         return { mintedAs: creditId };
+      }
       if (assignedTo === undefined || entry.reason !== "reference-reused") return "reference-reused";
     }
     const to = await recipient();
     if (typeof to === "string") return to;
     const status = (await ledger.get(participants, to))?.status;
-    if (status === undefined || status === "CLOSED")
+    if (status === undefined || status === "CLOSED") {
       return status === undefined ? "unmatched" : "account-closed";
+    }
     if (amount > (await this.available())) return "waiting";
     // A returned withdrawal is not a payment from that account.
     const payer =

@@ -74,7 +74,8 @@ function entryOf(
   it: BankTransaction,
   repeats: Map<string, number>,
 ): ImportedEntry {
-  const [kind, references] = [kindOf(it), findPayInReferences(it.remittance)];
+  const kind = kindOf(it);
+  const references = findPayInReferences(it.remittance);
   // Others choose the ids of a credit and of a direct debit. Only the issuer's own transfer, or its return, has its id.
   const isOwnTransfer = (kind === "debit" || kind === "return") && !it.isDirectDebit;
   const paymentId = isOwnTransfer ? it.paymentIds.find(holdOfPayment) : undefined;
@@ -118,9 +119,11 @@ function importStatement(
 ): readonly boolean[] {
   const { closingBalance, sequence, transactions } = statement;
   const balance = closingBalance && minorUnitsOf(closingBalance, account);
-  if (isFinal && closingBalance !== undefined && balance !== undefined)
+  if (isFinal && closingBalance !== undefined && balance !== undefined) {
     store.recordBalance(balance, closingBalance.date, sequence);
-  const [booked, pending] = [new Map<string, number>(), new Map<string, number>()];
+  }
+  const booked = new Map<string, number>();
+  const pending = new Map<string, number>();
   return transactions.flatMap((it) => {
     if (it.amount.value === 0n) return [];
     const entry = entryOf(account, statement, it, it.isBooked ? booked : pending);

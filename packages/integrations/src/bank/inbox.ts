@@ -47,7 +47,8 @@ export async function importInbox(bank: Bank): Promise<void> {
     .filter((it) => it.isFile() && /^[^.].*\.xml$/i.test(it.name))
     .map((it) => it.name);
   for (const name of names.toSorted((a, b) => (a < b ? -1 : 1))) {
-    const [path, file] = [join(inbox, name), await readOrReject(bank, name)];
+    const path = join(inbox, name);
+    const file = await readOrReject(bank, name);
     if (file === undefined) continue;
     const { added, known, otherAccounts } = importBankFile(store, account, file);
     log.info(`Imported ${name} (${file.kind}): ${added} new entries, ${known} known.`);

@@ -28,10 +28,12 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
   const { client, db, log, organisation } = server;
   const code = settings.currency;
   const { issuer, decimals } = await client.require(currencies, code);
-  if (!equalBytes(issuer, organisation))
+  if (!equalBytes(issuer, organisation)) {
     throw new InputError(`you are not the issuer of ${code}`, "Check `bank.currency` and the server's key.");
-  if (decimals > BANK_DECIMALS)
+  }
+  if (decimals > BANK_DECIMALS) {
     throw new InputError(`${code} has ${decimals} decimals, but banks accept at most ${BANK_DECIMALS}`, "");
+  }
   createDirectory(settings.inbox);
   const store = new BankStore(db, code);
   const entry = new URL("./bank-pool-worker.ts", import.meta.url);
@@ -51,12 +53,13 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
 
 function applyEvents(bank: Bank, events: EventLog): void {
   const { store } = bank;
-  while (store.eventSeq < events.lastSeq)
+  while (store.eventSeq < events.lastSeq) {
     store.db.transaction(() => {
       const batch = events.read(store.eventSeq, EVENTS_PER_TRANSACTION);
       for (const { event, time } of batch) applyEvent(bank, event, time);
       store.eventSeq = batch.at(-1)?.seq ?? events.lastSeq;
     });
+  }
 }
 
 export const bankTransfers: Integration = {

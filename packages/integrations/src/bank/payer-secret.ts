@@ -17,11 +17,14 @@ export function loadPayerSecret(path: string, store: BankStore): Uint8Array {
     writeDurably(path, `${randomBytes(SECRET_BYTES).toString("hex")}\n`);
   }
   const secret = hexToBytes(readFileSync(path, "utf8").trim());
-  if (secret?.length !== SECRET_BYTES)
+  if (secret?.length !== SECRET_BYTES) {
     throw new InputError(`${path} must hold ${2 * SECRET_BYTES} hexadecimal digits`, RESTORE);
+  }
   const digest = portableHasher.sha256(secret);
-  if (known === undefined) store.recordSecretDigest(digest);
-  else if (!equalBytes(known, digest))
+  if (known === undefined) {
+    store.recordSecretDigest(digest);
+  } else if (!equalBytes(known, digest)) {
     throw new InputError(`${path} holds another payer secret than this server used before`, RESTORE);
+  }
   return secret;
 }

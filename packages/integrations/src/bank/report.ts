@@ -14,7 +14,9 @@ function total(entries: readonly Entry[], includes: (entry: Entry) => boolean): 
 export async function reconcile(ledger: Pick<IssuerLedger, "get">, store: BankStore) {
   const { supply } = must(await ledger.get(supplies, store.currency), "the supply");
   const { attested } = must(await ledger.get(currencies, store.currency), "the currency");
-  const [queued, inReview, { balance }] = [store.entries("new"), store.entries("review"), store];
+  const queued = store.entries("new");
+  const inReview = store.entries("review");
+  const { balance } = store;
   const creditsNotMinted = total(
     [...queued, ...inReview],
     (it) => it.kind === "credit" || it.kind === "return",

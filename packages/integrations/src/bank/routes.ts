@@ -40,15 +40,17 @@ const DETAILS_LIFETIME = Duration.of(24n * HOUR);
 const CLOCK_DIFFERENCE_MAX = 5n * MINUTE;
 
 function requireCurrency({ account }: Bank, currency: string): void {
-  if (currency !== account.code)
+  if (currency !== account.code) {
     throw new HttpError(404, "NO_BANK_SERVER", `${currency} cannot be paid in or out by bank transfer.`);
+  }
 }
 
 /** The participant whose current key, or active session with read access, this is. */
 async function readerOf(client: TaskClient, key: Uint8Array): Promise<Id<"acct"> | undefined> {
   const use = await client.get(keys, key);
-  if (use?.kind === "participant")
+  if (use?.kind === "participant") {
     return equalBytes((await client.require(participants, use.id)).key, key) ? use.id : undefined;
+  }
   const session = await sessionOfKey(client, key);
   return session !== undefined && session.status !== "ended" && session.record.read
     ? session.record.grantor
@@ -59,8 +61,9 @@ async function authenticate(client: TaskClient, bank: Bank, body: Uint8Array) {
   const { request, key: publicKey, signature } = parseBody(signedBankRequest, body);
   requireCurrency(bank, request.currency);
   const age = client.now() - request.time;
-  if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX)
+  if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX) {
     throw new HttpError(401, "REQUEST_EXPIRED", "The request's time is wrong. Check your device's clock.");
+  }
   const message = bankRequestDigest(client.chainId, request);
   const isSigned = portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
   const account = isSigned ? await readerOf(client, publicKey) : undefined;
@@ -77,8 +80,9 @@ async function payInDetails(client: TaskClient, bank: Bank, body: Uint8Array): P
   const { account, currency } = parseBody(payInRequest, body);
   requireCurrency(bank, currency);
   const status = (await client.get(participants, account))?.status;
-  if (status === undefined || status === "CLOSED")
+  if (status === undefined || status === "CLOSED") {
     throw new HttpError(404, "NOT_FOUND", "The account does not exist, or is closed.");
+  }
   const { holder, iban, bic, testBank } = bank.account;
   const reference = payInReference(account);
   bank.store.addReference(account, reference);
@@ -118,12 +122,15 @@ async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Prom
     payout === undefined ||
     parseIban(payout.iban) !== payout.iban ||
     parseHolderName(payout.holder) !== payout.holder
-  )
+  ) {
     throw new HttpError(400, "PAYOUT_INVALID", "Send a valid IBAN without spaces, and its holder's name.");
-  if (payout.iban === bank.account.iban)
+  }
+  if (payout.iban === bank.account.iban) {
     throw new HttpError(400, "PAYOUT_INVALID", "This is the account for adding money. Enter your own IBAN.");
-  if (await isPaused(bank.ledger, bank.store))
+  }
+  if (await isPaused(bank.ledger, bank.store)) {
     throw new HttpError(409, "BANK_PAUSED", "Withdrawals are paused. Try again later.");
+  }
   const digest = payoutDigest(client.chainId, payout);
   if (bank.withdrawals.addPayout(account, digest, payout)) return toJson(payoutResponse, { payout: digest });
   const detail = `You have started ${PAYOUTS_PER_ACCOUNT_MAX} withdrawals without finishing them. Try again tomorrow.`;
@@ -136,7 +143,7 @@ export function addBankRoutes(server: ServerContext, bank: Bank): void {
     [BANK_PATHS.activity, activity, signedBankRequest, bankActivity],
     [BANK_PATHS.payouts, addPayout, signedBankRequest, payoutResponse],
   ] as const;
-  for (const [path, handle, request, response] of handlers)
+  for (const [path, handle, request, response] of handlers) {
     server.route({
       method: "POST",
       path,
@@ -148,4 +155,5 @@ export function addBankRoutes(server: ServerContext, bank: Bank): void {
       // Only members may read keys and sessions, so the handlers read as the issuer.
       handle: ({ body }: Call) => handle(server.client, bank, body),
     });
+  }
 }

@@ -48,7 +48,8 @@ export function requireBankSettings(config: ConfigSection): BankSettings {
     testBank: config.url("test-bank"),
   };
   const { inbox, outbox, archive } = settings;
-  if (inbox === outbox || inbox === archive || outbox === archive)
+  if (inbox === outbox || inbox === archive || outbox === archive) {
     config.fail("outbox", "inbox, outbox and archive must be different directories");
+  }
   return settings;
 }

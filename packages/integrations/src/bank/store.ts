@@ -83,11 +83,12 @@ export class BankStore {
       currency,
     ]);
     const stored = this.state()["currency"];
-    if (stored !== currency)
+    if (stored !== currency) {
       throw new InputError(
         `the database holds bank entries in ${stored}, not in ${currency}`,
         "Run one server for each currency, each with its own `data` directory.",
       );
+    }
   }
 
   /** Opens a store that the server or an import has created. */
@@ -160,12 +161,13 @@ export class BankStore {
       values.map((it) => it ?? null),
     );
     // Some banks give a notification another reference than the statement.
-    if (added > 0 && kind === "credit")
+    if (added > 0 && kind === "credit") {
       this.db.run(
         `DELETE FROM bank_notices WHERE rowid = (SELECT rowid FROM bank_notices
           WHERE credit_id = ?1 OR (reference = ?2 AND amount = ?3) ORDER BY credit_id = ?1 DESC, rowid LIMIT 1)`,
         [creditId, reference ?? null, amount ?? null],
       );
+    }
     return added > 0;
   }
 
@@ -259,12 +261,13 @@ export class BankStore {
   assign(shortId: string, account: Id<"acct">): Entry {
     return this.db.transaction(() => {
       const entry = this.requireInReview(shortId);
-      if ((entry.kind !== "credit" && entry.kind !== "return") || entry.amount === undefined)
+      if ((entry.kind !== "credit" && entry.kind !== "return") || entry.amount === undefined) {
         throw new InputError(
           `the entry ${shortId} is not a credit that can be minted in ${this.currency}`,
           "Settle it with the bank, and then dismiss it.",
           "WRONG_STATUS",
         );
+      }
       this.db.run("UPDATE bank_entries SET state = 'new', assigned_to = ? WHERE id = ?", [account, entry.id]);
       return entry;
     });

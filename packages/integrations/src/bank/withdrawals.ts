@@ -22,8 +22,9 @@ export function applyEvent(bank: Bank, event: Named, time: Nanos): void {
     if (event.kind === "currency.approved") bank.store.retryApprovals(event.credit);
     else if (event.dailyLimit !== undefined) bank.store.retryApprovals();
   }
-  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "pay.redemptionExpired"))
+  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "pay.redemptionExpired")) {
     return;
+  }
   const { kind, currency, hold, holder, amount } = event;
   if (currency !== bank.account.code) return;
   if (kind === "pay.redeeming") bank.withdrawals.add({ hold, account: holder, amount, requestedAt: time });

@@ -40,7 +40,8 @@ export class BankWorker {
     await importInbox(bank);
     if (withdrawals.removeUnusedPayouts() > 0) store.db.eraseDeleted();
     const { lastRow } = store;
-    const [requested, entries] = [withdrawals.unprocessed(ledger.now()), store.entries("new")];
+    const requested = withdrawals.unprocessed(ledger.now());
+    const entries = store.entries("new");
     if (requested.length + entries.length === 0) return;
     await requireNotPaused(ledger, store);
     const refusals: TransactionError[] = [];
@@ -70,7 +71,8 @@ export class BankWorker {
     requested: readonly Withdrawal[],
     all: readonly Entry[],
   ) {
-    const [{ minWithdrawal }, available] = [await processor.currency(), await processor.available()];
+    const { minWithdrawal } = await processor.currency();
+    const available = await processor.available();
     const entries = all.filter((it) => !this.waiting.has(bytesToKey(it.id)) || (it.amount ?? 0) <= available);
     const credits = entries.filter((it) => it.kind === "credit");
     return {
@@ -89,8 +91,9 @@ export class BankWorker {
   private async processEntry(processor: EntryProcessor, entry: Entry): Promise<void> {
     const key = bytesToKey(entry.id);
     const isWaiting = !(await processor.process(entry));
-    if (isWaiting && !this.waiting.has(key))
+    if (isWaiting && !this.waiting.has(key)) {
       this.bank.log.warn(`The bank entry ${shortEntryId(entry)} waits until the attested reserves cover it.`);
+    }
     if (isWaiting) this.waiting.add(key);
     else this.waiting.delete(key);
   }

@@ -37,8 +37,9 @@ function digestOf(text: string): string {
 
 function checkedEvents(document: Json): readonly JsonObject[] {
   const problems = validateEpcisDocument(document);
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new HttpError(400, "DOCUMENT_INVALID", `This is not valid EPCIS 2.0: ${problems.join("; ")}.`);
+  }
   const events = epcisEventsOf(document);
   if (events.length > CAPTURE_EVENTS_MAX) {
     const detail = `The document has ${events.length} events, and the limit is ${CAPTURE_EVENTS_MAX}. Split it.`;
@@ -56,8 +57,9 @@ function checkedEvents(document: Json): readonly JsonObject[] {
 export function parseCapture(content: string): Capture {
   const json: Json = JSON.parse(content);
   const { capturedBy: partner, document = null }: JsonObject = isJsonObject(json) ? json : {};
-  if (typeof partner !== "string")
+  if (typeof partner !== "string") {
     throw new HttpError(400, "DOCUMENT_INVALID", "The file has no capturedBy.");
+  }
   const checked = checkedEvents(document);
   const ignored = ignoredFieldsOf(document);
   const events = checked.map((event) => {

@@ -84,7 +84,8 @@ export class CaptureJobs {
 
   /** Throws `HttpError` if the capture does not fit in the key's quota. */
   checkQuota({ name, captureQuotaBytes }: ApiKey, { content }: Capture): void {
-    const [used, needed] = [this.usedBytes(name), chargeOf(content)];
+    const used = this.usedBytes(name);
+    const needed = chargeOf(content);
     if (used + needed <= captureQuotaBytes) return;
     throw new HttpError(
       413,

@@ -60,10 +60,12 @@ class CaptureApi {
     const { id, events } = await this.accept(caller, documentOfEvent(jsonBodyOf(call)));
     const { client } = this.server;
     const deadline = Date.now() + EVENT_WAIT_MS;
-    while (this.requireJob(id, caller).finishedAt === undefined && Date.now() < deadline)
+    while (this.requireJob(id, caller).finishedAt === undefined && Date.now() < deadline) {
       await client.sleep(POLL_MS);
+    }
     const job = this.requireJob(id, caller);
-    const [[error], [event]] = [job.errors, events];
+    const [error] = job.errors;
+    const [event] = events;
     if (job.finishedAt === undefined || event === undefined) return this.acknowledge(call, job);
     if (error !== undefined) throw new HttpError(error.status, "EVENT_CONFLICT", error.detail);
     call.reply.code(201).header("location", `${call.baseUrl}/epcis/events/${encodeURIComponent(event.id)}`);

@@ -48,7 +48,8 @@ export class CaptureWorker {
   async run(signal: AbortSignal): Promise<void> {
     const { jobs } = this.repository;
     while (!signal.aborted) {
-      const [anchor, job] = [jobs.nextAnchor(), jobs.nextToStore()];
+      const anchor = jobs.nextAnchor();
+      const job = jobs.nextToStore();
       if (anchor !== undefined) await this.processAnchor(anchor);
       else if (job !== undefined) await this.store(job);
       else await systemTimer.sleep(IDLE_MS, signal);
@@ -68,8 +69,9 @@ export class CaptureWorker {
     } catch (error) {
       // The document was acknowledged, so it stays queued until the operator has fixed the cause.
       if (!(error instanceof InputError || error instanceof TransactionError)) throw error;
-      if (error.code === "UPLOAD_LOST")
+      if (error.code === "UPLOAD_LOST") {
         return jobs.add(await this.parse(jobs.contentOf(job)), new Date().toISOString());
+      }
       throw new Error(
         `cannot store a captured document: ${error.message}. ${error.advice.replace(/\.$/, "")}`,
         { cause: error },

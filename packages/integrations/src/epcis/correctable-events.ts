@@ -36,8 +36,9 @@ function subjectsOf(event: Named, facts: StoredFacts): readonly (readonly [strin
   if (isEvent(event, "batch.made")) return [[subjectOf("made", event.lot), [event.quantity]]];
   if (isEvent(event, "purchase.received")) return [[subjectOf("purchased", event.lot), [event.quantity]]];
   if (isEvent(event, "lot.lost")) return [[subjectOf("lost", event.owner, event.lot), [event.quantity]]];
-  if (isEvent(event, "lot.consumed") && event.quantity > 0)
+  if (isEvent(event, "lot.consumed") && event.quantity > 0) {
     return [[subjectOf("consumed", event.job, event.lot), [event.quantity]]];
+  }
   if (isEvent(event, "shipment.despatched")) return [[subjectOf("despatched", event.shipment), []]];
   if (!isEvent(event, "shipment.received")) return [];
   const parts = receiptParts(must(facts.shipment(event.shipment), "the shipment"));
@@ -64,14 +65,16 @@ export class CorrectableEvents {
         JSON.stringify(facts.recordTerms(it)),
       ]);
     }
-    if (isEvent(event, "batch.made") && event.job !== undefined)
+    if (isEvent(event, "batch.made") && event.job !== undefined) {
       db.run("INSERT INTO epcis_batch_jobs VALUES (?, ?)", [event.lot, event.job]);
+    }
     // An amended job has ended, so it consumes nothing else.
-    if (isEvent(event, "lot.consumed"))
+    if (isEvent(event, "lot.consumed")) {
       db.run(
         "INSERT INTO epcis_added_inputs SELECT ? FROM epcis_corrected_job WHERE job = ? AND is_amendment",
         [String(mapped[0]?.["eventID"]), event.job],
       );
+    }
   }
 
   /** The subject's latest event with exactly this quantity, or else its latest event. */

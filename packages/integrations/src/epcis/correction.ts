@@ -39,7 +39,8 @@ export class Correction {
 
   /** Corrects the earlier events, if any. Returns the ledger events that describe the rest of the entry's effect. */
   apply(): readonly Named[] {
-    const [{ event }, { correctable }] = [this.entry, this.stores];
+    const { event } = this.entry;
+    const { correctable } = this.stores;
     if (isEvent(event, "batch.reversed")) return this.reverseBatch(event);
     if (isEvent(event, "lot.restored")) return this.restoreLot(event);
     if (isEvent(event, "job.amended")) correctable.startAmendment(event.job);
@@ -62,12 +63,15 @@ export class Correction {
   }
 
   private restoreLot(event: EventOf<"lot.restored">): readonly Named[] {
-    const [{ lot, into, owner, quantity }, { correctable }] = [event, this.stores];
+    const { lot, into, owner, quantity } = event;
+    const { correctable } = this.stores;
     const job = event.job ?? correctable.correctedJob();
     let rest: number = quantity;
-    if (event.wasLost) rest = this.reduce(subjectOf("lost", owner, lot), lot, quantity, []);
-    else if (job !== undefined)
+    if (event.wasLost) {
+      rest = this.reduce(subjectOf("lost", owner, lot), lot, quantity, []);
+    } else if (job !== undefined) {
       rest = this.reduce(subjectOf("consumed", job, lot), lot, quantity, correctable.addedInputs());
+    }
     // The declarations put the goods back in their source, but CO-2 gives them a new lot.
     return remainingEvents(event, rest, { lot, into, quantity: quantity - rest });
   }

@@ -54,12 +54,14 @@ export class EventStore {
   /** A partner can read an event from a node before this server does, and capture its id first. */
   addLedgerEvent(event: JsonObject, moreTerms: readonly SearchTerm[]): void {
     const id = String(event["eventID"]);
-    for (const row of this.db.all("DELETE FROM epcis_events WHERE id = ? RETURNING seq, json", [id]))
-      for (const term of searchTermsOf(JSON.parse(String(row["json"]))))
+    for (const row of this.db.all("DELETE FROM epcis_events WHERE id = ? RETURNING seq, json", [id])) {
+      for (const term of searchTermsOf(JSON.parse(String(row["json"])))) {
         this.db.run("DELETE FROM epcis_terms WHERE field = ? AND value = ? AND seq = ?", [
           ...term,
           Number(row["seq"]),
         ]);
+      }
+    }
     this.insert({ event, id, hash: id, fullHash: id, declaration: "" }, [null, null], moreTerms);
   }
 
@@ -90,21 +92,25 @@ export class EventStore {
 
   /** Skips events that are already stored. The caller must have checked `conflicts`. */
   addCaptured(partner: string, file: string, events: readonly IdentifiedEvent[]): void {
-    for (const event of events)
+    for (const event of events) {
       if (!this.usesOf(event.id).some((it) => isSame(it, event))) this.insert(event, [partner, file], []);
+    }
   }
 
   private conflict(partner: string, event: IdentifiedEvent, earlier: readonly Use[]): string | undefined {
     if (earlier.some((it) => it.partner === undefined)) return "is a ledger event, which cannot be changed";
     if (earlier.some((it) => isSame(it, event))) return undefined;
-    if (earlier.some((it) => it.partner !== partner))
+    if (earlier.some((it) => it.partner !== partner)) {
       return "was captured with another API key. Use an eventID of your own";
-    if (event.declaration === "")
+    }
+    if (event.declaration === "") {
       return earlier.some((it) => it.declaration === "")
         ? "already exists with other content. Declare an error, and capture the correction with a new eventID"
         : undefined;
-    if (earlier.filter((it) => it.declaration !== "").length >= DECLARATIONS_PER_ID_MAX)
+    }
+    if (earlier.filter((it) => it.declaration !== "").length >= DECLARATIONS_PER_ID_MAX) {
       return `already has ${DECLARATIONS_PER_ID_MAX} error declarations, which is the limit`;
+    }
     // An error declaration also identifies its original by content.
     const { fullHash } = event;
     const isOwn = earlier.some((it) => it.fullHash === fullHash);
@@ -140,7 +146,8 @@ export class EventStore {
         ...[timeAt(event, "eventTime") ?? recordTime, recordTime, JSON.stringify(stored)],
       ],
     );
-    for (const term of [...searchTermsOf(stored), ...moreTerms])
+    for (const term of [...searchTermsOf(stored), ...moreTerms]) {
       this.db.run("INSERT OR IGNORE INTO epcis_terms VALUES (?, ?, ?)", [...term, Number(row?.["seq"])]);
+    }
   }
 }

@@ -66,12 +66,13 @@ function negotiate({ request, reply }: Call): void {
   reply.headers(VERSION_HEADERS);
   for (const [name, isSupported, supported] of NEGOTIATED) {
     const value = request.headers[name.toLowerCase()];
-    if (value !== undefined && !isSupported(String(value)))
+    if (value !== undefined && !isSupported(String(value))) {
       throw new HttpError(
         406,
         "NOT_ACCEPTABLE",
         `For the header ${name}, this server supports only ${supported}.`,
       );
+    }
   }
 }
 
@@ -89,7 +90,7 @@ export function addEndpoints(server: ServerContext, endpoints: readonly Endpoint
       description: "GS1 EPCIS",
       handle: ({ reply }) => void reply.code(204).headers({ allow, ...DISCOVERY_HEADERS }),
     });
-    for (const { method, scope, handle } of group)
+    for (const { method, scope, handle } of group) {
       server.route({
         method,
         path,
@@ -103,16 +104,18 @@ export function addEndpoints(server: ServerContext, endpoints: readonly Endpoint
           return handle(call, caller);
         },
       });
+    }
   }
 }
 
 export function jsonBodyOf({ request, body }: Call): { readonly text: string; readonly json: Json } {
-  if (!/^application\/(ld\+)?json\s*(;|$)/i.test(request.headers["content-type"] ?? ""))
+  if (!/^application\/(ld\+)?json\s*(;|$)/i.test(request.headers["content-type"] ?? "")) {
     throw new HttpError(
       415,
       "MEDIA_TYPE_UNSUPPORTED",
       "Send JSON with Content-Type: application/json. XML is not supported.",
     );
+  }
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(body);
     return { text, json: JSON.parse(text) };

@@ -25,8 +25,9 @@ export function indexEvent(
 ): void {
   const { correctable, facts, jobs, packing } = repository;
   const { event } = entry;
-  if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
+  if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation)) {
     jobs.addAnchor(entry.seq, event.file);
+  }
   facts.apply(event);
   for (const remaining of new Correction(repository, entry, owner.chainId).apply()) {
     const mapped = toEpcisEvents({ ...entry, event: remaining }, owner.chainId, facts);
@@ -56,11 +57,12 @@ export function retainUnindexedEvents(server: Pick<ServerContext, "db" | "events
   const { db, events } = server;
   db.define(`CREATE TABLE IF NOT EXISTS epcis_indexer (seq INTEGER NOT NULL);
     INSERT INTO epcis_indexer SELECT 0 WHERE NOT EXISTS (SELECT * FROM epcis_indexer)`);
-  if (events.prunedSeq > indexedSeq(server))
+  if (events.prunedSeq > indexedSeq(server)) {
     throw new InputError(
       "EPCIS needs ledger events that the server pruned while EPCIS was disabled",
       "Use a new data directory, or set `epcis.enabled` to false.",
     );
+  }
   events.addReader({ doneSeq: () => indexedSeq(server) });
 }
 

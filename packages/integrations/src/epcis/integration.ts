@@ -35,12 +35,13 @@ export const epcis: Integration = {
     const isEnabled = config.boolean("enabled") ?? hasHistory;
     const isEncrypted = config.boolean("encrypt-captures") ?? true;
     const otherKeys = readTrustedKeys(config);
-    if (isEnabled && !hasHistory)
+    if (isEnabled && !hasHistory) {
       config.fail(
         "enabled",
         "EPCIS needs the whole history of the ledger",
         "Remove `history: none`, and use a new data directory.",
       );
+    }
     return async (server) => {
       if (!isEnabled) return;
       retainUnindexedEvents(server);

@@ -106,8 +106,9 @@ export class StoredFacts implements LedgerFacts {
   private async loadShipment(client: GtinSource, id: Id<"ship">, event: Named): Promise<void> {
     const record = await client.get(shipments, id);
     const hasEnded = isEvent(event, "shipment.received", "shipment.takenBack", "shipment.adjusted");
-    if (record === undefined || (hasEnded && record.endedAt === undefined))
+    if (record === undefined || (hasEnded && record.endedAt === undefined)) {
       throw new Error(`the node does not have the latest state of ${recordUri("ship", id)} yet`);
+    }
     this.shipments.set(bytesToHex(id), record);
   }
 
@@ -143,8 +144,9 @@ export class StoredFacts implements LedgerFacts {
     const { db } = this;
     if (isEvent(event, "gtin.prefixConfirmed")) {
       db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
-      for (const brand of [event.holder, ...event.predecessors])
+      for (const brand of [event.holder, ...event.predecessors]) {
         db.run("INSERT INTO epcis_prefixes VALUES (?, ?)", [event.prefix, brand]);
+      }
     } else if (isEvent(event, "gtin.prefixRevoked")) {
       db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
     } else if (isEvent(event, "unit.gtinAssigned")) {
@@ -166,8 +168,9 @@ export class StoredFacts implements LedgerFacts {
         parent,
       ]);
     } else if (isEvent(event, "unit.made")) {
-      if (event.order !== undefined)
+      if (event.order !== undefined) {
         db.run("INSERT INTO epcis_order_units VALUES (?, ?)", [recordUri("unit", event.unit), event.order]);
+      }
     } else if (isEvent(event, "unit.scrapped")) {
       db.run("DELETE FROM epcis_order_units WHERE unit = ?", [recordUri("unit", event.unit)]);
     }

@@ -52,9 +52,11 @@ export class PackingQueue {
   }
 
   async run(server: Server, addEvent: AddEvent, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted)
-      if (!(await this.readNext(server, addEvent, Date.now())))
+    while (!signal.aborted) {
+      if (!(await this.readNext(server, addEvent, Date.now()))) {
         await setTimeout(POLL_MS, undefined, { signal });
+      }
+    }
   }
 
   /** Returns false if no list is due. */
@@ -62,14 +64,16 @@ export class PackingQueue {
     const { db } = this;
     const row = db.get("SELECT * FROM epcis_packing WHERE due <= ? ORDER BY due LIMIT 1", [now]);
     if (row === undefined) return false;
-    const [key, attempts] = [String(row["shipment"]), Number(row["attempts"]) + 1];
+    const key = String(row["shipment"]);
+    const attempts = Number(row["attempts"]) + 1;
     const id = toId("ship", must(hexToBytes(key), "the stored id"));
     // The attempt counts before it starts, so that a list that crashes the server is not read for ever.
     const due = now + POLL_MS * 2 ** attempts;
     db.run("UPDATE epcis_packing SET attempts = ?, due = ? WHERE shipment = ?", [attempts, due, key]);
     try {
-      if (attempts <= ATTEMPTS_MAX)
+      if (attempts <= ATTEMPTS_MAX) {
         await this.read(server, addEvent, id, JSON.parse(String(row["despatch"])));
+      }
     } catch (error) {
       server.client.checkAborted();
       const willRetry =
@@ -94,8 +98,9 @@ export class PackingQueue {
     while (packages.length > 0) {
       client.checkAborted();
       this.db.transaction(() => {
-        for (const packed of packages.splice(0, PACKAGES_PER_TRANSACTION))
+        for (const packed of packages.splice(0, PACKAGES_PER_TRANSACTION)) {
           addEvent(completeEvent(packingEvent({ id, record, identifiers }, packed), origin));
+        }
       });
       await setImmediate();
     }

@@ -19,11 +19,13 @@ export class Paging {
 
   constructor(call: Call) {
     const { query, request, baseUrl } = call;
-    if (new Set(query.keys()).size < query.size)
+    if (new Set(query.keys()).size < query.size) {
       throw new HttpError(400, "QUERY_INVALID", "A query parameter is repeated. Separate its values with |.");
+    }
     const perPage = query.get("perPage") ?? `${PER_PAGE_DEFAULT}`;
-    if (!/^[1-9]\d*$/.test(perPage))
+    if (!/^[1-9]\d*$/.test(perPage)) {
       throw new HttpError(400, "QUERY_INVALID", "perPage must be a positive integer.");
+    }
     this.call = call;
     this.url = `${baseUrl}${new URL(request.url, baseUrl).pathname}`;
     this.perPage = Math.min(Number(perPage), PER_PAGE_MAX);

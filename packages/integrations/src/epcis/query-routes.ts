@@ -76,8 +76,9 @@ export async function answerQuery(
 async function requireEvents({ db, pool }: EpcisContext, caller: ApiKey, parameter: string, value: string) {
   const query = parseEpcisQuery([[parameter, [value]]]);
   const { events } = await pool.run(caller.name, "searchEvents", db.path, query, 1);
-  if (events.length === 0)
+  if (events.length === 0) {
     throw new HttpError(404, "NOT_FOUND", `No event has ${value}. Check that it is percent-encoded once.`);
+  }
 }
 
 function get(path: string, handle: Endpoint["handle"]): Endpoint {
@@ -105,8 +106,9 @@ function collectionEndpoints(
     }),
     get(`/${name}/:value`, async (call, caller) => {
       pagingOf(call);
-      if (!builtIn.includes(call.param("value")))
+      if (!builtIn.includes(call.param("value"))) {
         await requireEvents(context, caller, parameter, call.param("value"));
+      }
       return collection(["events"]);
     }),
     get(`/${name}/:value/events`, (call, caller) =>

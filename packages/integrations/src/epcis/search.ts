@@ -87,8 +87,9 @@ export function selectionOf(query: EpcisQuery, snapshot: number, after: Position
 }
 
 function checkEventCount(db: Sqlite, [sql, parameters]: Condition, max: number): void {
-  if (Number(db.get(`SELECT count(*) AS count FROM (${sql})`, [...parameters, max + 1])?.["count"]) <= max)
+  if (Number(db.get(`SELECT count(*) AS count FROM (${sql})`, [...parameters, max + 1])?.["count"]) <= max) {
     return;
+  }
   const detail = `More than ${max} events match. Add filters, or raise maxEventCount.`;
   throw new HttpError(413, "QUERY_TOO_LARGE", detail, "epcisException:QueryTooLargeException");
 }
@@ -96,13 +97,15 @@ function checkEventCount(db: Sqlite, [sql, parameters]: Condition, max: number):
 export function searchEvents(db: Sqlite, query: EpcisQuery, perPage: number, after?: Position): Page {
   const snapshot = after?.snapshot ?? Number(db.get("SELECT max(seq) AS seq FROM epcis_events")?.["seq"]);
   const selection = selectionOf(query, snapshot, after);
-  if (after === undefined && query.maxEventCount !== undefined)
+  if (after === undefined && query.maxEventCount !== undefined) {
     checkEventCount(db, selection, query.maxEventCount);
+  }
   const returned = after?.returned ?? 0;
   const left = Math.max(0, (query.eventCountLimit ?? Number.POSITIVE_INFINITY) - returned);
   const keys = db.all(selection[0], [...selection[1], Math.min(perPage + 1, left)]);
   const events: FoundEvent[] = [];
-  let [chars, last] = [0, after];
+  let chars = 0;
+  let last = after;
   for (const key of keys) {
     if (events.length === perPage || chars > PAGE_CHARS_MAX) return { events, next: last };
     const seq = Number(key["seq"]);

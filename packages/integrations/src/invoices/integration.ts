@@ -31,8 +31,9 @@ function readParties(path: string): Parties {
 
 /** The file is read for each request, so that a new customer needs no restart. */
 function currentParties({ log }: ServerContext, path: string | undefined): Parties {
-  if (path === undefined)
+  if (path === undefined) {
     throw new HttpError(404, "NOT_CONFIGURED", "Set `invoices.parties` in the server's configuration file.");
+  }
   try {
     // Callers see this name in errors, and must not learn the server's paths.
     return { ...readParties(path), fileName: "The parties file" };

@@ -149,8 +149,9 @@ export class RequestStore {
   /** Throws if the attempt has ended, or if a later one has started. */
   async renewLease(sql: Sql, { id, attempt }: StoredRequest): Promise<void> {
     const statement = "UPDATE requests SET due_ms = ? WHERE id = ? AND attempt = ? RETURNING id";
-    if ((await sql.query(statement, [Date.now() + LEASE_MS, id, attempt])).length === 0)
+    if ((await sql.query(statement, [Date.now() + LEASE_MS, id, attempt])).length === 0) {
       throw new HttpError(503, "LEASE_LOST", "A later attempt has taken over the request");
+    }
   }
 
   /** Throws instead of storing a final result while one of the request's transactions may still execute. */
@@ -159,8 +160,9 @@ export class RequestStore {
     const isFinal = dueMs === undefined;
     return this.shared.transaction(async (sql) => {
       await this.renewLease(sql, request);
-      if (isFinal && (await transactionsOf(sql, request.id)).pending.length > 0)
+      if (isFinal && (await transactionsOf(sql, request.id)).pending.length > 0) {
         throw new Error("a transaction has no proven outcome yet");
+      }
       await sql.query(
         `UPDATE requests SET attempt = attempt + 1, status = ?, response = ?, failures = ?, due_ms = ?,
          finished_ms = ?, unended_attempts = 0 WHERE id = ?`,

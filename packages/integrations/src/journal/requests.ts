@@ -85,8 +85,9 @@ export class Requests {
   ): Promise<TaskRequest | undefined> {
     for (const deadlineMs = Date.now() + waitMs; ; await this.nextChange(id)) {
       const request = await this.store.get(caller.name, id);
-      if (request === undefined || !waitWhile.includes(request.status) || Date.now() >= deadlineMs)
+      if (request === undefined || !waitWhile.includes(request.status) || Date.now() >= deadlineMs) {
         return request && { ...request, isReplay: false };
+      }
     }
   }
 

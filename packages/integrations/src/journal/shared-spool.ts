@@ -18,8 +18,9 @@ export function sharedSpool(local: Spool, store: RunStore): Spool {
     },
     async rename(from, to) {
       const source = must(await local.read(from), "the encrypted file");
-      if (source.size > CIPHERTEXT_BYTES_MAX)
+      if (source.size > CIPHERTEXT_BYTES_MAX) {
         throw new HttpError(413, "FILE_TOO_LARGE", "The file is too large for this API. Use the CLI.");
+      }
       const bytes = await readAllBytes(source.stream(0));
       await store.open(to).replace(KEY, undefined, { fingerprint: to, bytes });
       await local.remove(from);

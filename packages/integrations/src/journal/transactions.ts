@@ -27,10 +27,12 @@ const ENVELOPE = envelopeSchema(registry);
 
 /** The most that the ledger lets these signed operations spend, now or after an approval. */
 function costOf({ ops }: Transaction): Outflow | undefined {
-  const [first, last] = [ops[0], ops.at(-1)];
+  const first = ops[0];
+  const last = ops.at(-1);
   // The key got its limit during this attempt. The next attempt adds the cap.
-  if (!isOpOf("pay.cap", last))
+  if (!isOpOf("pay.cap", last)) {
     throw new HttpError(503, "COST_UNKNOWN", "The transaction has no cap on its cost");
+  }
   return last.cost ?? (isOpOf("approval.request", first) ? first.cost : undefined);
 }
 
@@ -68,11 +70,13 @@ export async function addTransaction(
   const key = await requireActiveKey(sql, caller);
   const cost = key.limit && costOf(transaction);
   if (key.limit !== undefined && cost !== undefined) await requireWithin(sql, caller, key.limit, cost);
-  const [txid, validUntilMs] = [bytesToHex(transaction.txid), Number(transaction.validUntil / MILLISECOND)];
+  const txid = bytesToHex(transaction.txid);
+  const validUntilMs = Number(transaction.validUntil / MILLISECOND);
   const values = [txid, request, caller, validUntilMs, cost?.currency, cost?.amount, bytes];
   await sql.query("INSERT INTO request_transactions VALUES (?, ?, ?, ?, ?, ?, ?, NULL)", values);
-  if (isOpOf("approval.request", transaction.ops[0]))
+  if (isOpOf("approval.request", transaction.ops[0])) {
     await sql.query("INSERT INTO open_approvals VALUES (?)", [txid]);
+  }
 }
 
 export async function recordOutcome(sql: Sql, { txid, kind, isVerified }: Outcome): Promise<void> {

@@ -51,8 +51,9 @@ function readPeers(config: ConfigSection): readonly string[] {
 /** Only redirects. The passport's script submits the tap, so link previews and HEAD requests leave it unused. */
 async function openTap({ settings }: ServerContext, verifier: TapVerifier, { request, reply }: Call) {
   const url = settings.publicUrl + request.url;
-  if (request.headers.accept?.startsWith("application/json"))
+  if (request.headers.accept?.startsWith("application/json")) {
     return toJson(tappedSealResponse, { seal: (await verifier.identify(url)).seal });
+  }
   try {
     const { seal } = await verifier.identify(url);
     const passport = `${settings.nodeUrl}/p/${idToText("seal", seal)}#${new URLSearchParams({ tap: url })}`;

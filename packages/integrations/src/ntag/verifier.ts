@@ -59,12 +59,13 @@ export class TapVerifier {
    */
   async identify(url: string): Promise<Tap> {
     const reading = verifyTapUrl(url, this.settings.keys);
-    if (reading === undefined)
+    if (reading === undefined) {
       throw new HttpError(
         403,
         "TAP_INVALID",
         "This link does not come from a tag that this verifier knows. Do not accept the item as genuine.",
       );
+    }
     const seal = await this.server.client.get(sealUids, reading.uid).catch(ignoreDenial);
     if (seal !== undefined) return { ...reading, seal };
     throw new HttpError(
@@ -118,8 +119,9 @@ export class TapVerifier {
   private async admit(tap: Tap, challenge: PeerTapRequest): Promise<TapResponse | { threshold: number }> {
     const { client, organisation } = this.server;
     const { chip, counter, status } = await client.require(seals, tap.seal);
-    if (chip.kind !== "attested" || !includes(chip.verifiers, organisation))
+    if (chip.kind !== "attested" || !includes(chip.verifiers, organisation)) {
       throw new HttpError(403, "NOT_A_VERIFIER", "This server is not one of the seal's verifiers.");
+    }
     await this.checkRequester(tap.seal, challenge, chip.verifiers);
     const name = idToText("seal", tap.seal);
     if (tap.counter <= Math.max(counter, this.attempted.get(name) ?? 0)) return { kind: "replayed" };

@@ -96,8 +96,9 @@ export class PassportDocuments {
   private async credential(call: Call): Promise<string> {
     const { client, reply } = call;
     const unit = unitOf(call);
-    if ((await this.roleFor(client, unit)) === undefined)
+    if ((await this.roleFor(client, unit)) === undefined) {
       throw notFound("This server issues passports only for units that its organisation made or designed.");
+    }
     const { trusted, crypto } = client.options;
     const { publicUrl, endorsement } = this.server.settings;
     const issuer = { did: this.config.did, baseUrl: publicUrl, endorsement };
@@ -113,19 +114,22 @@ export class PassportDocuments {
     const { client } = call;
     const { address } = this.config;
     const unit = unitOf(call);
-    if (address === undefined)
+    if (address === undefined) {
       throw notFound("This server has no nameplates. Its operator must set passports.address.");
+    }
     // The configured address is the organisation's, so it would be wrong for any other maker.
-    if ((await this.roleFor(client, unit)) !== "maker")
+    if ((await this.roleFor(client, unit)) !== "maker") {
       throw notFound("This server has nameplates only for units that its organisation made.");
+    }
     const source = new NodePassportSource(client.api, client.light);
     const passport = await this.queue(() => readProvenPassport(source, unit));
     return nameplateEnvironment(passport, { address, baseUrl: this.server.settings.publicUrl });
   }
 
   private queue<T>(run: () => Promise<T>): Promise<T> {
-    if (this.limit.pendingCount >= EXPORTS_WAITING_MAX)
+    if (this.limit.pendingCount >= EXPORTS_WAITING_MAX) {
       throw new HttpError(503, "BUSY", "The server is exporting too many passports. Try again later.");
+    }
     return this.limit(run);
   }
 }

@@ -79,12 +79,13 @@ export class Resolver {
     // With this route, one address serves the labels of units with and without a GTIN.
     addPublicRoute(server, "/p/:id", PASSPORT, (call) => {
       const id = call.param("id");
-      if (parsePassportSubject(id) === undefined && parseDisclosureId(id) === undefined)
+      if (parsePassportSubject(id) === undefined && parseDisclosureId(id) === undefined) {
         throw new HttpError(
           400,
           "ID_INVALID",
           "The path must have the id of a unit, a piece, a batch, a seal or a disclosure.",
         );
+      }
       return redirect(call, `${nodeUrl}/p/${id}`);
     });
   }
@@ -92,14 +93,16 @@ export class Resolver {
   /** Reads nothing, so neither the answer nor its timing shows whether the code is in use. */
   private resolveSscc(call: Call): unknown {
     const [, sscc = ""] = SSCC_PATH.exec(call.request.url) ?? [];
-    if (!isSscc(sscc))
+    if (!isSscc(sscc)) {
       throw new HttpError(
         400,
         "DIGITAL_LINK_INVALID",
         "Use /00/SSCC, with 18 digits and a correct check digit.",
       );
+    }
     const { publicUrl } = this.server.settings;
-    const [anchor, href] = [`${publicUrl}/00/${sscc}`, this.server.pageUrl(`/00/${sscc}`)];
+    const anchor = `${publicUrl}/00/${sscc}`;
+    const href = this.server.pageUrl(`/00/${sscc}`);
     const page = {
       linkType: "traceability",
       href,

@@ -56,8 +56,9 @@ export class Applications {
     this.registrar.codes.check(confirmation, Date.now());
     const earlier = this.registrar.people.findByEmail(confirmation.email);
     // A business may replace its waiting application. A customer's admission may already be on its way.
-    if (earlier !== undefined && (earlier.account !== undefined || earlier.details.kind === "customer"))
+    if (earlier !== undefined && (earlier.account !== undefined || earlier.details.kind === "customer")) {
       throw new HttpError(409, "EMAIL_IN_USE", "This address already has an account. Sign in instead.");
+    }
   }
 
   /** Returns the account, unless the application has to wait. */
@@ -83,11 +84,13 @@ export class Applications {
     for (const person of people.waiting(kind)) {
       const isErased = people.find({ key: person.key }) === undefined;
       if (isErased || this.admitting.has(bytesToHex(person.key))) continue;
-      if ((await this.advance(person))?.isNew)
+      if ((await this.advance(person))?.isNew) {
         await this.notify(person, "Your account is ready", `Sign in at ${settings.origins[0]}/sign-in`);
+      }
       const isWaiting = people.find({ key: person.key })?.account === undefined;
-      if (isWaiting && Date.now() - person.receivedAtMs > WAIT_MS_MAX)
+      if (isWaiting && Date.now() - person.receivedAtMs > WAIT_MS_MAX) {
         erasePerson(this.registrar.people, { key: person.key });
+      }
     }
   }
 
@@ -95,8 +98,9 @@ export class Applications {
   async reject(key: Uint8Array, reason: string | undefined): Promise<boolean> {
     const person = this.registrar.people.find({ key });
     const isRegistered = (await this.registrar.server.client.get(keys, key)) !== undefined;
-    if (person?.details.kind !== "business" || isRegistered)
+    if (person?.details.kind !== "business" || isRegistered) {
       throw new HttpError(404, "NOT_FOUND", "No such application waits for review.");
+    }
     const lines = [
       "The registrar has rejected your application, and erased it.",
       ...(reason ? [reason] : []),
@@ -120,21 +124,27 @@ export class Applications {
     const { server, people, codes, passkeys, settings } = this.registrar;
     const person = { key, account: undefined, email: confirmation.email, details, receivedAtMs: Date.now() };
     this.checkCode(confirmation);
-    if (details.kind === "customer" && !settings.admitsCustomers)
+    if (details.kind === "customer" && !settings.admitsCustomers) {
       throw new HttpError(403, "NOT_PERMITTED", "This registrar admits no customers. Choose another one.");
+    }
     const binding = firstKeyBinding(profileOf(person), server.organisation);
     const message = possessionDigest(server.client.light.chain, "participant", key, binding);
-    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: details.proof }))
+    if (
+      !portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: details.proof })
+    ) {
       throw new HttpError(400, "POSSESSION_UNPROVEN", "The key has not signed these details.");
+    }
     const verified = passkey && (await passkeys.verifyNew(passkey, key));
     const isRegistered = (await server.client.get(keys, key)) !== undefined;
     // Another request can have used the code, the address or the key in the meantime.
     this.checkCode(confirmation);
     const replaced = people.findByEmail(person.email);
-    if (isRegistered || (people.find({ key })?.email ?? person.email) !== person.email)
+    if (isRegistered || (people.find({ key })?.email ?? person.email) !== person.email) {
       throw new HttpError(409, "KEY_USED", "This key is already in use. Create a new one.");
-    if (people.waiting(details.kind).length >= APPLICATIONS_MAX)
+    }
+    if (people.waiting(details.kind).length >= APPLICATIONS_MAX) {
       throw new HttpError(503, "BUSY", "Too many applications are waiting. Try again later.");
+    }
     people.db.transaction(() => {
       if (replaced !== undefined) people.remove({ key: replaced.key });
       codes.spend(confirmation);
@@ -147,8 +157,9 @@ export class Applications {
   /** Admits a customer, and records the account of any applicant whose key is registered. */
   private async advance(person: Person): Promise<Recorded | undefined> {
     const { key, details } = person;
-    if (details.kind === "customer" && (await this.registrar.server.client.get(keys, key)) === undefined)
+    if (details.kind === "customer" && (await this.registrar.server.client.get(keys, key)) === undefined) {
       await this.admit(person);
+    }
     return await this.record(key);
   }
 
@@ -165,8 +176,9 @@ export class Applications {
       // Any one registrar can register a key for another's account, by starting a recovery.
       const isCurrent = equalBytes((await server.client.require(participants, use.id)).key, key);
       const holder = people.find({ account: use.id });
-      if (holder === undefined ? isCurrent : equalBytes(holder.key, key))
+      if (holder === undefined ? isCurrent : equalBytes(holder.key, key)) {
         return { account: use.id, isNew: people.setAccount(key, use.id) };
+      }
     }
     // The applicant has registered the key for something else.
     erasePerson(this.registrar.people, { key });

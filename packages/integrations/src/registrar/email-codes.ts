@@ -46,7 +46,8 @@ export class EmailCodes {
     from: { readonly ip: string; readonly max: number },
     nowMs: number,
   ): EmailConfirmation {
-    const [mailbox, client] = [mailboxOf(email), digestOf(networkOf(from.ip))];
+    const mailbox = mailboxOf(email);
+    const client = digestOf(networkOf(from.ip));
     const count = (sinceMs: number, condition: string, ...values: readonly Buffer[]) =>
       Number(
         this.db.get(`SELECT count(*) AS n FROM email_codes WHERE sent_at > ? AND ${condition}`, [
@@ -57,14 +58,16 @@ export class EmailCodes {
     if (
       count(nowMs - HOUR_MS, "client = ?", client) >= from.max ||
       count(nowMs - HOUR_MS, "true") >= CODES_PER_HOUR_MAX
-    )
+    ) {
       throw new HttpError(429, "RATE_LIMITED", "Too many codes were requested. Try again in an hour.");
-    if (count(nowMs - DAY_MS, "mailbox = ?", mailbox) >= CODES_PER_MAILBOX_PER_DAY)
+    }
+    if (count(nowMs - DAY_MS, "mailbox = ?", mailbox) >= CODES_PER_MAILBOX_PER_DAY) {
       throw new HttpError(
         429,
         "RATE_LIMITED",
         "Too many codes were sent to this address. Try again tomorrow.",
       );
+    }
     const ticket = Uint8Array.from(randomBytes(TICKET_BYTES));
     const code = `${randomInt(10 ** CODE_DIGITS)}`.padStart(CODE_DIGITS, "0");
     const row = [
@@ -86,8 +89,9 @@ export class EmailCodes {
       "SELECT secret FROM email_codes WHERE ticket = ? AND attempts_left > 0 AND sent_at >= ?",
       [ticket, nowMs - CODE_VALID_MINUTES * 60_000],
     )?.["secret"];
-    if (!(secret instanceof Uint8Array))
+    if (!(secret instanceof Uint8Array)) {
       throw new HttpError(403, "CODE_EXPIRED", "The code is no longer valid. Ask for a new one.");
+    }
     if (timingSafeEqual(secret, digestOf(ticket, code, email))) return;
     this.db.run("UPDATE email_codes SET attempts_left = attempts_left - 1 WHERE ticket = ?", [ticket]);
     throw new HttpError(403, "CODE_INVALID", "The code is wrong. Copy it from the newest email.");

@@ -86,8 +86,9 @@ function addPasskeyRoutes({ server, people, passkeys }: Registrar): void {
   });
   addSignedRoute(server, SIGNED_ROUTES.addPasskey, async (passkey, key) => {
     const account = await accountOfKey(server, key);
-    if (account === undefined || !isCustomer(await server.client.require(participants, account)))
+    if (account === undefined || !isCustomer(await server.client.require(participants, account))) {
       throw new HttpError(403, "NOT_VERIFIED", "Only an admitted or verified participant can add a passkey.");
+    }
     people.addPasskey({ ...(await passkeys.verifyNew(passkey, key)), account }, PASSKEYS_MAX);
     return {};
   });
@@ -135,7 +136,8 @@ export const registrar: Integration = {
       const mailer = await smtpMailer(settings.smtp);
       const people = new People(serverSettings.dataDirectory);
       server.onStop(() => people.db.close());
-      const [codes, passkeys] = [new EmailCodes(people.db), new Passkeys(people, settings.origins)];
+      const codes = new EmailCodes(people.db);
+      const passkeys = new Passkeys(people, settings.origins);
       const parts = { server, settings, people, codes, passkeys, mailer };
       const applications = new Applications(parts);
       addSignUpRoutes(parts, applications, name);

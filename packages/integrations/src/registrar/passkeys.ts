@@ -45,8 +45,9 @@ export class Passkeys {
       return await verifyRegistrationResponse({ ...this.expected, expectedChallenge, response: json });
     };
     const credential = (await verify().catch(() => undefined))?.registrationInfo?.credential;
-    if (credential?.id === wrapped.credential && wrapped.publicKey === bytesToHex(key))
+    if (credential?.id === wrapped.credential && wrapped.publicKey === bytesToHex(key)) {
       return { wrapped, verificationKey: credential.publicKey, counter: credential.counter };
+    }
     const origins = this.expected.expectedOrigin.join(", ");
     throw new HttpError(400, "PASSKEY_INVALID", `The passkey is not valid here. Create it at ${origins}.`);
   }
@@ -77,12 +78,13 @@ export class Passkeys {
         credential: { id, publicKey: Uint8Array.from(stored.verificationKey), counter: stored.counter },
       }).catch(() => undefined));
     // An unknown passkey and a wrong signature get the same response.
-    if (stored === undefined || result?.verified !== true)
+    if (stored === undefined || result?.verified !== true) {
       throw new HttpError(
         403,
         "PASSKEY_UNKNOWN",
         "This passkey has no account here. If you erased your personal data, sign in with your backup file.",
       );
+    }
     this.people.setCounter(id, result.authenticationInfo.newCounter);
     return stored;
   }

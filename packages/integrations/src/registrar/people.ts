@@ -137,12 +137,13 @@ export class People {
     const { credential, publicKey: key } = wrapped;
     this.db.transaction(() => {
       // Anyone can claim any credential id, because a registration needs no signature of the passkey.
-      if ((this.passkey(credential)?.wrapped.publicKey ?? key) !== key)
+      if ((this.passkey(credential)?.wrapped.publicKey ?? key) !== key) {
         throw new HttpError(
           409,
           "PASSKEY_TAKEN",
           "This passkey belongs to another account. Create a new one.",
         );
+      }
       const values = [
         credential,
         key,
@@ -188,8 +189,9 @@ export class People {
     const last = this.db.get("SELECT max(id) AS id FROM unfinished_erasures")?.["id"] ?? null;
     if (last === null) return;
     this.db.define("VACUUM");
-    if (this.db.get("PRAGMA wal_checkpoint(TRUNCATE)")?.["busy"] !== 0)
+    if (this.db.get("PRAGMA wal_checkpoint(TRUNCATE)")?.["busy"] !== 0) {
       throw new HttpError(503, "BUSY", "Another process is reading the database. Repeat the erasure.");
+    }
     this.db.run("DELETE FROM unfinished_erasures WHERE id <= ?", [last]);
   }
 }

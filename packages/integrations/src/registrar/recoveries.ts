@@ -40,8 +40,9 @@ async function openRequests({ server: { client }, people }: Registrar): Promise<
   ]);
   const open: QueuedRecovery[] = [];
   for (const { account, key, proof, code_proof: signed, received_at: receivedAtMs } of rows) {
-    if (!(account instanceof Uint8Array && key instanceof Uint8Array && proof instanceof Uint8Array))
+    if (!(account instanceof Uint8Array && key instanceof Uint8Array && proof instanceof Uint8Array)) {
       continue;
+    }
     const participant = toId("acct", account);
     const { recovery } = await client.require(participants, participant);
     const isOpen = (await client.get(keys, key)) === undefined || (recovery && equalBytes(recovery.key, key));
@@ -61,8 +62,9 @@ export function addRecoveryRoutes(registrar: Registrar): void {
   addOpenRoute(server, RECOVERY_ROUTES.request, ({ confirmation, key, proof, codeProof }) => {
     const account = accountOf(registrar, confirmation);
     const message = possessionDigest(server.client.light.chain, "participant", key, account);
-    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
+    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof })) {
       throw new HttpError(400, "POSSESSION_UNPROVEN", "The key has not signed a request for this account.");
+    }
     people.db.transaction(() => {
       codes.spend(confirmation);
       people.db.run("INSERT OR REPLACE INTO recovery_requests VALUES (?, ?, ?, ?, ?)", [

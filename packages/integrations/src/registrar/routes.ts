@@ -50,14 +50,17 @@ export function addSignedRoute<Request, Response>(
   const { client, organisation: registrar } = server;
   const verifyAndHandle = ({ signature, ...fields }: ValueOf<typeof signedRegistrarRequest>, call: Call) => {
     const message = registrarRequestDigest(client.chainId, { registrar, path: route.path, ...fields });
-    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: fields.key, message, signature }))
+    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: fields.key, message, signature })) {
       throw new HttpError(403, "SIGNATURE_INVALID", "The request is not signed for this server and route.");
+    }
     const age = client.now() - fields.at;
-    if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX)
+    if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX) {
       throw new HttpError(403, "REQUEST_EXPIRED", "The request's time is wrong. Check your device's clock.");
+    }
     const request = decode(route.request, fields.body);
-    if (isRejection(request))
+    if (isRejection(request)) {
       throw new HttpError(400, "BODY_MALFORMED", `The request is invalid (${request}).`);
+    }
     return handle(request, fields.key, call);
   };
   addOpenRoute(server, { ...route, request: signedRegistrarRequest }, verifyAndHandle, route.request);
@@ -70,8 +73,9 @@ export async function accountOfKey(
 ): Promise<Id<"acct"> | undefined> {
   const use = await client.get(keys, key);
   if (use === undefined) return undefined;
-  if (use.kind === "participant" && equalBytes((await client.require(participants, use.id)).key, key))
+  if (use.kind === "participant" && equalBytes((await client.require(participants, use.id)).key, key)) {
     return use.id;
+  }
   throw new HttpError(
     403,
     "NOT_PERMITTED",
@@ -89,6 +93,7 @@ export async function requireRegistrarReader(server: ServerContext, key: Uint8Ar
   // The node hides other participants' sessions.
   const session = await sessionOfKey(server.client, key).catch(ignoreDenial);
   const mayRead = session !== undefined && session.status !== "ended" && session.record.read;
-  if (!mayRead || !equalBytes(session.record.grantor, server.organisation))
+  if (!mayRead || !equalBytes(session.record.grantor, server.organisation)) {
     await requireRegistrarKey(server, key);
+  }
 }

@@ -32,11 +32,13 @@ function readAuth(config: ConfigSection): SmtpSettings["auth"] {
 
 function readOrigins(config: ConfigSection, { nodeUrl }: ServerSettings): readonly string[] {
   const origins = config.texts("app-origins") ?? [new URL(nodeUrl).origin];
-  if (origins.length === 0 || origins.length > ORIGINS_MAX)
+  if (origins.length === 0 || origins.length > ORIGINS_MAX) {
     config.fail("app-origins", `expected 1 to ${ORIGINS_MAX} origins, got ${origins.length}`);
+  }
   const invalid = origins.find((it) => URL.parse(it)?.origin !== it);
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     config.fail("app-origins", `expected an origin such as https://shop.example.org, got ${invalid}`);
+  }
   return origins;
 }
 

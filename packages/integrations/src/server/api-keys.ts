@@ -76,13 +76,15 @@ export class ApiKeys {
   /** Returns the secret. Only its digest is stored. */
   async create(name: string, scopes: readonly string[], options: KeyOptions = {}): Promise<string> {
     const { captureQuotaBytes = DEFAULT_CAPTURE_QUOTA_BYTES, limit } = options;
-    if (!NAME.test(name))
+    if (!NAME.test(name)) {
       throw new InputError(
         `invalid API key name ${JSON.stringify(name)}`,
         "Use up to 64 lowercase letters, digits, hyphens and underscores.",
       );
+    }
     const secret = PREFIX + randomBytes(SECRET_BYTES).toString("hex");
-    const [scopeList, created] = [[...new Set(scopes)].join(" "), new Date().toISOString()];
+    const scopeList = [...new Set(scopes)].join(" ");
+    const created = new Date().toISOString();
     const added = await this.sql.query(
       "INSERT INTO api_keys VALUES (?, ?, ?, ?, ?, ?, 0) ON CONFLICT DO NOTHING RETURNING name",
       [name, digestOf(secret), scopeList, created, captureQuotaBytes, JSON.stringify(limit)],

@@ -8,8 +8,9 @@ const RESTART_DELAY_MS = 2_000;
 const PROBLEM_SHOWN_MS = 20_000;
 
 export function reasonOf(error: unknown): string {
-  if (error instanceof HttpError && error.cause !== undefined)
+  if (error instanceof HttpError && error.cause !== undefined) {
     return `${error.code}: ${reasonOf(error.cause)}`;
+  }
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -113,13 +113,14 @@ export class EventLog {
 
   append(events: readonly FeedEvent[]): void {
     this.db.transaction(() => {
-      for (const event of events)
+      for (const event of events) {
         this.db.run("INSERT INTO ledger_events (height, position, json, received_ms) VALUES (?, ?, ?, ?)", [
           event.height,
           parseCursor(event.cursor)?.index ?? 0,
           JSON.stringify(toJson(feedEvent, event)),
           Date.now(),
         ]);
+      }
     });
     this.appends.emit("append");
   }

@@ -40,8 +40,9 @@ export function problemOf(error: HttpError | undefined, typeOf?: (status: number
 
 function fromNodeError({ status, code }: ApiError): HttpError {
   // A hidden record gets the same response as a missing one.
-  if (status === 401 || status === 403 || status === 404)
+  if (status === 401 || status === 403 || status === 404) {
     return new HttpError(404, "NOT_FOUND", "The record does not exist, or is private.");
+  }
   return new HttpError(503, "LEDGER_UNAVAILABLE", `The node returned ${code}. Try again later.`);
 }
 
@@ -54,28 +55,32 @@ const INPUT_ERROR_STATUSES = new Map([
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   // The scheduler rejects a request whose turn does not come in time.
-  if (error instanceof Problem)
+  if (error instanceof Problem) {
     return new HttpError(
       error.status,
       error.code,
       `${error.detail} Repeat it, and send fewer requests at once.`,
     );
+  }
   if (error instanceof ApiError) return fromNodeError(error);
   // The message is left out, because it has the node's address, which may be internal.
-  if (error instanceof ClientError)
+  if (error instanceof ClientError) {
     return new HttpError(
       503,
       "LEDGER_UNAVAILABLE",
       `Cannot read the ledger (${error.code}). Try again later.`,
     );
-  if (error instanceof InputError)
+  }
+  if (error instanceof InputError) {
     return new HttpError(
       INPUT_ERROR_STATUSES.get(error.code) ?? 400,
       error.code,
       `${error.message}. ${error.advice}`,
     );
+  }
   // Fastify reports malformed and oversized requests with a status.
-  if (error instanceof Error && "statusCode" in error && Number(error.statusCode) < 500)
+  if (error instanceof Error && "statusCode" in error && Number(error.statusCode) < 500) {
     return new HttpError(Number(error.statusCode), "REQUEST_INVALID", error.message);
+  }
   return undefined;
 }

@@ -66,8 +66,9 @@ function readTlsFiles({ tls }: ServerSettings, current?: TlsFiles): TlsFiles | u
   if (tls === undefined) return undefined;
   const files = { cert: readPem(tls.certificateFile), key: readPem(tls.keyFile) };
   const problem = tlsProblem(files, current);
-  if (problem !== undefined)
+  if (problem !== undefined) {
     throw new InputError(`cannot use ${tls.certificateFile}: ${problem}`, TLS_ADVICE);
+  }
   return files;
 }
 
@@ -155,8 +156,9 @@ export class HttpServer {
     const { settings, log } = this.options;
     try {
       this.tls = readTlsFiles(settings, this.tls);
-      if (this.tls !== undefined)
+      if (this.tls !== undefined) {
         for (const { listener } of [this.publicPort, this.privatePort]) listener.setCertificate(this.tls);
+      }
       log.info(
         `${this.tls ? "Reloaded the TLS certificate" : "There is no TLS certificate to reload"}. Other settings need a restart.`,
       );
@@ -219,8 +221,9 @@ export class HttpServer {
   private addTo({ app }: Port, route: Route): void {
     const { access, path: url } = route;
     const headers = route.access === "anonymous" && route.cors ? CORS : {};
-    if (headers === CORS && !app.hasRoute({ method: "OPTIONS", url }))
+    if (headers === CORS && !app.hasRoute({ method: "OPTIONS", url })) {
       app.options(url, (_, reply) => reply.code(204).headers(CORS).send());
+    }
     app.route({
       method: route.method,
       url,
@@ -260,8 +263,9 @@ export class HttpServer {
   /** A handler outlives a closed connection, so the transfer lasts until both it and the response have ended. */
   private startTransfer(caller: string, { request, raw }: FastifyReply): void {
     // A pipelined request has no socket yet, and its response would never report that the client has left.
-    if (raw.socket === null)
+    if (raw.socket === null) {
       throw new HttpError(429, "RATE_LIMITED", "Wait for the previous response before you transfer a file.");
+    }
     const leave = this.transfers.enter(caller);
     finished(raw, () => void Promise.allSettled([this.handlers.get(request)]).then(leave));
   }
@@ -321,10 +325,12 @@ export class HttpServer {
   private admitAnonymous(request: FastifyRequest): void {
     const network = networkOf(request.ip);
     const own = [...this.anonymousRequests.values()].filter((it) => it === network);
-    if (own.length >= ANONYMOUS_REQUESTS_PER_ADDRESS_MAX && !isLocal(request))
+    if (own.length >= ANONYMOUS_REQUESTS_PER_ADDRESS_MAX && !isLocal(request)) {
       throw new HttpError(429, "RATE_LIMITED", "Your address has too many requests in progress. Try again.");
-    if (this.anonymousRequests.size >= ANONYMOUS_REQUESTS_MAX)
+    }
+    if (this.anonymousRequests.size >= ANONYMOUS_REQUESTS_MAX) {
       throw new HttpError(503, "BUSY", "The server is busy. Try again later.");
+    }
     this.anonymousRequests.set(request, network);
   }
 
@@ -341,8 +347,9 @@ export class HttpServer {
     { scope, alternatives = [] }: ScopedAccess,
   ): ApiKey {
     if (key?.scopes.some((it) => it === scope || alternatives.includes(it))) return key;
-    if (key !== undefined)
+    if (key !== undefined) {
       throw new HttpError(403, "SCOPE_MISSING", `The API key ${key.name} lacks the scope ${scope}.`);
+    }
     this.limitRate(request, reply);
     reply.header("www-authenticate", "Bearer");
     throw new HttpError(

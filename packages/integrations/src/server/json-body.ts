@@ -13,7 +13,8 @@ export function parseJson(body: Uint8Array): Json | undefined {
 /** Decodes a request's JSON body, or throws a 400 error. */
 export function parseBody<T>(schema: Schema<T>, body: Uint8Array): T {
   const value = fromJson(schema, parseJson(body));
-  if (isRejection(value))
+  if (isRejection(value)) {
     throw new HttpError(400, "BODY_MALFORMED", `The request's JSON is invalid (${value}).`);
+  }
   return value;
 }

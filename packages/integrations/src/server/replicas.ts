@@ -36,6 +36,7 @@ export async function requirePrimary(shared: SharedDatabase, db: Database): Prom
 
 export async function promote(shared: SharedDatabase, db: Database): Promise<void> {
   const id = directoryId(db);
-  if (!(await claim(shared, "primary", id)))
+  if (!(await claim(shared, "primary", id))) {
     await shared.query("UPDATE claims SET value = ? WHERE name = 'primary'", [id]);
+  }
 }

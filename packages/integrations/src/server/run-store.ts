@@ -55,8 +55,9 @@ export function sharedRunStore(shared: SharedDatabase, owner?: RunOwner): RunSto
     remove: (name, expected) =>
       shared.transaction(async (sql) => {
         await owner?.beforeChange(sql);
-        if (equalEntries(await readEntries(sql, name), expected))
+        if (equalEntries(await readEntries(sql, name), expected)) {
           await sql.query("DELETE FROM run_entries WHERE name = ?", [name]);
+        }
       }),
   };
 }

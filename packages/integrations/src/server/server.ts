@@ -134,7 +134,8 @@ export async function startServer(
       () => background.stop(),
     );
     await shared.define(RUN_ENTRIES_TABLE);
-    const [keys, store] = [await ApiKeys.open(shared), sharedRunStore(shared)];
+    const keys = await ApiKeys.open(shared);
+    const store = sharedRunStore(shared);
     const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal);
     const organisation = await client.me();
     const { header } = await client.light.readHead();
@@ -154,8 +155,9 @@ export async function startServer(
     for (const start of features) await start(context);
     // Pruning starts last, when every feature has registered as a reader of the log.
     const { eventRetentionMs } = settings;
-    if (eventRetentionMs !== undefined)
+    if (eventRetentionMs !== undefined) {
       background.start("event retention", (signal) => pruneEvents(context.events, eventRetentionMs, signal));
+    }
     await http.listen();
     return { client, stop, reloadCertificate: () => http.reloadCertificate() };
   } catch (error) {

@@ -64,9 +64,10 @@ export function isSecureUrl(text: string): boolean {
 export function proxyMatcher({ trustedProxies }: ServerSettings): (address: string) => boolean {
   const list = new BlockList();
   const familyOf = (address: string) => (isIP(address) === 6 ? "ipv6" : "ipv4");
-  for (const [address = "", bits] of trustedProxies.map((it) => it.split("/")))
+  for (const [address = "", bits] of trustedProxies.map((it) => it.split("/"))) {
     if (bits === undefined) list.addAddress(address, familyOf(address));
     else list.addSubnet(address, Number(bits), familyOf(address));
+  }
   return (address) => isIP(address) !== 0 && list.check(address, familyOf(address));
 }
 
@@ -92,8 +93,9 @@ function readProxies(config: ConfigSection): readonly string[] {
   const invalid = proxies.find(
     (it) => isIP(it.replace(/\/.*/, "")) === 0 || (it.includes("/") && !ipaddr.isValidCIDR(it)),
   );
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     config.fail("trusted-proxies", `${invalid} is not an IP address or a CIDR range`);
+  }
   return proxies;
 }
 
@@ -115,11 +117,13 @@ function readRetentionMs(config: ConfigSection): number | undefined {
 function readReplication(config: ConfigSection): Pick<ServerSettings, "databaseUrl" | "isSecondary"> {
   const databaseUrl = config.text("database-url");
   // The error leaves out the value, which may contain a password.
-  if (databaseUrl !== undefined && !/^postgres(ql)?:\/\//.test(databaseUrl))
+  if (databaseUrl !== undefined && !/^postgres(ql)?:\/\//.test(databaseUrl)) {
     config.fail("database-url", "expected a postgres:// URL");
+  }
   const isSecondary = config.boolean("secondary") ?? false;
-  if (isSecondary && databaseUrl === undefined)
+  if (isSecondary && databaseUrl === undefined) {
     config.missing("database-url", "Replicas must share a PostgreSQL database.");
+  }
   return { databaseUrl, isSecondary };
 }
 
@@ -145,11 +149,13 @@ export function readSettings(config: ConfigSection, defaults: SettingDefaults): 
   const privateHost = readHost(config, "private-host", isEncrypted);
   const port = config.integer("port", 1, PORT_MAX - 1) ?? DEFAULT_PORT;
   const privatePort = config.integer("private-port", 1, PORT_MAX) ?? port + 1;
-  if (privatePort === port)
+  if (privatePort === port) {
     config.fail("private-port", `${port} is also the public port`, "Choose another port.");
+  }
   const publicUrl = readOrigin(config, "public-url");
-  if (!isLoopback(host) && publicUrl === undefined)
+  if (!isLoopback(host) && publicUrl === undefined) {
     config.missing("public-url", "Set it to the address at which other people reach this server.");
+  }
   return {
     host,
     port,

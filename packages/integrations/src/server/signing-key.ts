@@ -20,12 +20,13 @@ interface Authority {
 async function findAuthority(client: TaskClient): Promise<Authority | undefined> {
   const key = await client.publicKey();
   const use = await client.get(keys, key);
-  if (use?.kind === "participant")
+  if (use?.kind === "participant") {
     throw new InputError(
       "the integration server must not sign with a participant's own key",
       `${INIT}. It creates a key with limited rights for the server. A registrar, an issuer or an NFC verifier uses a session key instead.`,
       "NOT_PERMITTED",
     );
+  }
   if (use?.kind !== "device") {
     const session = await sessionOfKey(client, key);
     return session === undefined || session.status === "ended" ? undefined : { until: session.record.until };
@@ -58,8 +59,12 @@ export async function requireSessionFor(
 ): Promise<void> {
   const session = await sessionOfKey(client, await client.publicKey());
   const allowed = session?.record.ops ?? [];
-  if (allowed.length === operations.length && operations.every((it) => allowed.includes(operationNamed(it))))
+  if (
+    allowed.length === operations.length &&
+    operations.every((it) => allowed.includes(operationNamed(it)))
+  ) {
     return;
+  }
   throw new InputError(
     `this server needs a session key that can only send ${operations.join(", ")}`,
     `Create one with \`touchmark participant session create server --allow ${operations.join(",")} --read --expires 90d\`. Then pass --as server, and set no key-file.`,

@@ -73,11 +73,13 @@ async function readBounds({ client, organisation }: ServerContext, { groups }: S
   const format = cap && (await client.currency(cap.currency));
   const terms = groups.map(({ name, roles, limit }): GroupTerms => {
     const denied = roles.find((it) => !allowed.includes(it));
-    if (denied !== undefined)
+    if (denied !== undefined) {
       refuse(`the group ${name} has the role ${denied}, which this server may not grant`);
+    }
     if (limit === undefined) return { name, roles, limit };
-    if (format === undefined)
+    if (format === undefined) {
       return refuse(`the group ${name} has a limit, but this server has no spending cap`);
+    }
     return { name, roles, limit: { currency: format.code, amount: parseMoney(limit, format) } };
   });
   return { groups: terms, term };
@@ -157,12 +159,13 @@ export class Accounts {
   /** An ended account is not replaced: the company may have dismissed the person, or a node may hide it (T-19). */
   async addDevice(to: Id<"acct">, terms: StaffTerms, device: Device, proof: Uint8Array): Promise<void> {
     const current = await this.member(to);
-    if (current === undefined)
+    if (current === undefined) {
       throw new HttpError(
         403,
         "ACCOUNT_ENDED",
         `Your account ${idToText("acct", to)} was removed or has expired. Ask your administrator to readmit you.`,
       );
+    }
     await this.submit([
       ...(await this.updates(current, terms)),
       op("delegation.addDevice", { to, ...device, proof }),
@@ -204,8 +207,9 @@ export class Accounts {
   async remove(key: Uint8Array): Promise<void> {
     const use = await this.client.get(keys, key);
     const device = use?.kind === "device" ? await this.device(use.id, key) : undefined;
-    if (device !== undefined && this.client.now() <= device.until)
+    if (device !== undefined && this.client.now() <= device.until) {
       await this.submit([op("delegation.removeDevice", { key })]);
+    }
   }
 
   async member(account: Id<"acct">): Promise<StaffMember | undefined> {

@@ -66,21 +66,24 @@ export class Provider {
 
   /** Exchanges the code in the provider's response. */
   async redeem(key: Uint8Array, query: string): Promise<Identity & { readonly refreshToken: string }> {
-    const [url, checks] = [new URL(this.returnUrl), this.checksOf(key)];
+    const url = new URL(this.returnUrl);
+    const checks = this.checksOf(key);
     url.search = query;
-    if (url.searchParams.get("state") !== checks.expectedState)
+    if (url.searchParams.get("state") !== checks.expectedState) {
       throw new HttpError(
         403,
         "SIGN_ON_MISMATCH",
         "This sign-in was not started in this browser. Sign in again.",
       );
+    }
     const tokens = await this.grant((config) => oidc.authorizationCodeGrant(config, url, checks));
-    if (tokens === undefined)
+    if (tokens === undefined) {
       throw new HttpError(
         403,
         "SIGN_ON_REFUSED",
         "Your company's directory refused the sign-in, or it has expired. Sign in again.",
       );
+    }
     const refreshToken =
       tokens.refresh_token ??
       this.fail("it sent no refresh token. Allow them for the client, or add offline_access to `scopes`");
@@ -117,7 +120,8 @@ export class Provider {
 
   /** Some providers put the groups in the ID token, and others only in the user info. */
   private async identityOf(tokens: Tokens): Promise<Identity> {
-    const [{ groupsClaim, issuer }, token] = [this.settings, tokens.claims()];
+    const { groupsClaim, issuer } = this.settings;
+    const token = tokens.claims();
     // Only a refresh can lack an ID token, and its caller compares the subject.
     const subject = token?.sub ?? oidc.skipSubjectCheck;
     const claims =

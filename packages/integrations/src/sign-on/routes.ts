@@ -41,8 +41,9 @@ async function finish(
 ): Promise<ValueOf<typeof SIGN_ON_ROUTES.finish.response>> {
   const until = accounts.accessEnd();
   // A provider that sees a code twice revokes the tokens that it issued the first time.
-  if ((await store.device(key)) !== undefined)
+  if ((await store.device(key)) !== undefined) {
     throw new HttpError(409, "SIGN_ON_USED", "This sign-in has already been used. Sign in again.");
+  }
   const { subject, signOnId, name, groups, refreshToken } = await provider.redeem(key, query);
   const terms = accounts.termsOf(groups);
   if (terms === undefined) {
@@ -55,8 +56,9 @@ async function finish(
     // A renewal shares a transaction with others, so it costs far less than a new key.
     const renewed = known && previous && (await accounts.renew(known, terms, { key: previous, until }));
     const kept = renewed === undefined ? undefined : previous;
-    if (known !== undefined && kept === undefined)
+    if (known !== undefined && kept === undefined) {
       await accounts.addDevice(known, terms, { key, until }, proof);
+    }
     const account =
       known ??
       (await accounts.create(signOnId, terms, { key, until }, proof, (it) => store.saveAccount(person, it)));
@@ -88,8 +90,9 @@ async function renew(signOn: SignOn, key: Uint8Array, call: Call): Promise<Signe
     if (device === undefined || account === undefined) return await end(SIGNED_OUT);
     const wanted = { key, until: accounts.accessEnd() };
     const person = await provider.confirm(device.refreshToken, (next) => store.saveToken(key, next));
-    if (person === undefined || accounts.personOf(person.subject) !== subject)
+    if (person === undefined || accounts.personOf(person.subject) !== subject) {
       return await end("Your company's directory has ended your session. Sign in again.");
+    }
     const terms = accounts.termsOf(person.groups) ?? (await end(NO_GROUP));
     const until = (await accounts.renew(account, terms, wanted)) ?? (await end(SIGNED_OUT));
     return { account, name: person.name, roles: terms.roles, until };
@@ -122,7 +125,8 @@ async function isColleague(
 
 export async function startSignOn(server: ServerContext, settings: SignOnSettings): Promise<void> {
   const provider = new Provider(settings, server.settings.publicUrl + SIGN_ON_RETURN_PATH, server.log);
-  const [store, accounts] = [await SignOnStore.open(server.shared), await Accounts.open(server, settings)];
+  const store = await SignOnStore.open(server.shared);
+  const accounts = await Accounts.open(server, settings);
   const own = await server.client.get(keys, await server.client.publicKey());
   if (own?.kind === "device") await store.saveName(own.id, "Integration server");
   const signOn = { ...server, provider, store, accounts };
@@ -135,14 +139,17 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
   });
   addSignedRoute(server, SIGN_ON_ROUTES.names, async (request, key, call) => {
     const device = await store.device(key);
-    if (device !== undefined && Date.now() - device.confirmedMs < ACCESS_MS) call.liftLimits();
-    else if (!(await isColleague(signOn, key, request.session)))
+    if (device !== undefined && Date.now() - device.confirmedMs < ACCESS_MS) {
+      call.liftLimits();
+    } else if (!(await isColleague(signOn, key, request.session))) {
       throw new HttpError(403, "NOT_PERMITTED", "Only the company and its staff may read these names.");
+    }
     return { people: await store.names(request.accounts) };
   });
   addSignedRoute(server, SIGN_ON_ROUTES.partnerKey, async ({ recipient }, key) => {
-    if ((await store.device(key)) === undefined || !(await accounts.isCurrentDevice(key)))
+    if ((await store.device(key)) === undefined || !(await accounts.isCurrentDevice(key))) {
       throw new HttpError(403, "NOT_PERMITTED", "Only staff who are signed in may read the partners' names.");
+    }
     return {
       serverKey: await server.client.publicKey(),
       copy: await partnerKeyFor(server.client, recipient),

@@ -42,11 +42,13 @@ export function readSignOnSettings(config: ConfigSection): SignOnSettings {
   const issuer = config.text("issuer") ?? config.missing("issuer");
   if (!isSecureUrl(issuer)) config.fail("issuer", `expected an https address, got ${issuer}`);
   const clientSecret = readSecretFile(config, "client-secret-file");
-  if (clientSecret.length < SECRET_CHARACTERS_MIN)
+  if (clientSecret.length < SECRET_CHARACTERS_MIN) {
     config.fail("client-secret-file", `the secret must have at least ${SECRET_CHARACTERS_MIN} characters`);
+  }
   const groups = config.section("groups");
-  if (groups.keys().length === 0)
+  if (groups.keys().length === 0) {
     config.missing("groups", "Map at least one directory group to staff roles.");
+  }
   return {
     issuer: new URL(issuer),
     clientId: config.text("client-id") ?? config.missing("client-id"),

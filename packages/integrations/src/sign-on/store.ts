@@ -49,15 +49,17 @@ export class SignOnStore {
        WHERE known.locked_until < ? RETURNING account, used`,
       [subject, now + LOCK_MS, Math.floor(now / QUOTA_PERIOD_MS), COSTS[kind], now],
     );
-    if (row === undefined)
+    if (row === undefined) {
       throw new HttpError(
         409,
         "SIGN_ON_BUSY",
         "Another of your sign-ins is in progress. Try again in a moment.",
       );
+    }
     try {
-      if (Number(row["used"]) > QUOTA)
+      if (Number(row["used"]) > QUOTA) {
         throw new HttpError(429, "RATE_LIMITED", "You have signed in too often. Try again in an hour.");
+      }
       const account = idFromText("acct", String(row["account"]));
       return await work(isRejection(account) ? undefined : account);
     } finally {

@@ -24,8 +24,9 @@ const readLimitedSheets: typeof readSheets = async (file) => {
   const sheets = await readSheets(file);
   const rows = sheets.flatMap((it) => it.rows);
   const cellCount = rows.reduce((sum, it) => sum + it.cells.length, 0);
-  if (rows.length > TABLE_ROWS_MAX || cellCount > TABLE_CELLS_MAX)
+  if (rows.length > TABLE_ROWS_MAX || cellCount > TABLE_CELLS_MAX) {
     throw tooComplex(`has more than ${TABLE_ROWS_MAX} rows or ${TABLE_CELLS_MAX} cells`);
+  }
   return sheets;
 };
 

@@ -37,8 +37,9 @@ function text(maxLength: number): Format<string> {
     read(json, path) {
       if (typeof json !== "string") throw invalidField(path, 'must be a string. Write a decimal as "2.50".');
       // A task treats empty text as a value that was left out, which would select a default.
-      if (json === "" || json.length > maxLength)
+      if (json === "" || json.length > maxLength) {
         throw invalidField(path, `must have 1 to ${maxLength} characters.`);
+      }
       if (!json.isWellFormed() || json.includes("\0")) throw invalidField(path, "has an invalid character.");
       return json;
     },
@@ -67,8 +68,9 @@ function readProperty<T>(
     return [];
   }
   if (!isList) return [format.read(json, path)];
-  if (!Array.isArray(json) || json.length > LIST_ITEMS_MAX)
+  if (!Array.isArray(json) || json.length > LIST_ITEMS_MAX) {
     throw invalidField(path, `must be an array of at most ${LIST_ITEMS_MAX} items.`);
+  }
   return json.map((it, at) => format.read(it, `${path}[${at}]`));
 }
 
@@ -86,12 +88,14 @@ function object<T>(
   return {
     schema: { ...objectOf(title, Object.fromEntries(schemas), required), additionalProperties: false },
     read(json, path) {
-      if (typeof json !== "object" || json === null || Array.isArray(json))
+      if (typeof json !== "object" || json === null || Array.isArray(json)) {
         throw invalidField(path || "body", `must be a JSON object. ${advice}`);
+      }
       const given = new Map(Object.entries(json));
       const pathOf = (name: string) => (path ? `${path}.${name}` : name);
-      for (const name of given.keys())
+      for (const name of given.keys()) {
         if (!names.includes(name)) throw invalidField(pathOf(name), `is unknown. ${advice}`);
+      }
       return Object.fromEntries(
         properties.map(([name, it]) => [name, readProperty(it, given.get(name), pathOf(name))]),
       );
@@ -164,12 +168,14 @@ function formatOf(
   if (control.kind === "file") return file(control.presets);
   if (control.kind === "flag") return FLAG;
   if (control.kind === "number" && !isQuantityName(name)) return INTEGER;
-  if (isBasisPoints(name))
+  if (isBasisPoints(name)) {
     return { ...INTEGER, read: (json, path) => `${Number(INTEGER.read(json, path)) / BPS_PER_PERCENT}%` };
+  }
   if (control.kind !== "choice") return text(TEXT_CHARACTERS_MAX);
   const choices: readonly unknown[] = control.choices;
-  if (["yes,no", "true,false"].includes(choices.join()))
+  if (["yes,no", "true,false"].includes(choices.join())) {
     return { ...FLAG, read: (json, path) => `${choices[FLAG.read(json, path) ? 0 : 1]}` };
+  }
   return scalar({ ...TEXT, enum: choices }, `one of: ${choices.join(", ")}`, (it) => choices.includes(it));
 }
 

@@ -39,8 +39,9 @@ function routeOf(
     ...(body && { bodyBytesMax: body.bytesMax }),
     holdsFile: body?.schema === BYTES || response === BYTES,
     async handle(call, caller) {
-      if (path.includes("{"))
+      if (path.includes("{")) {
         readParameters(PATH_PARAMETERS, new URLSearchParams({ reference: call.param("reference") }));
+      }
       try {
         await domains.requireEnabled(tag);
         return await handle(call, readParameters(query, call.query), caller);
@@ -57,11 +58,14 @@ async function servedReads(passportUrl: string, pool: FilePool): Promise<readonl
     ...readOperations(DOMAINS_WITH_READS, await listsOf(domains)),
     labelsOperation(passportUrl, pool),
   ];
-  for (const domain of domains)
-    for (const read of await readsOf(domain))
+  for (const domain of domains) {
+    for (const read of await readsOf(domain)) {
       if (!read.isLocal) operations.push(readOperation(domain.name, read));
-  for (const read of readsIn(await loadSharedReads()))
+    }
+  }
+  for (const read of readsIn(await loadSharedReads())) {
     if (!read.isLocal) operations.push(readOperation("tasks", read));
+  }
   return operations;
 }
 
@@ -83,8 +87,9 @@ function refuseRead(): Promise<never> {
 
 async function refuseTask({ param }: Call): Promise<never> {
   const reason = (await findTask(param("*").replaceAll("/", ".")))?.localReason;
-  if (reason === undefined)
+  if (reason === undefined) {
     throw new HttpError(404, "NOT_FOUND", "This server has no such task. /v1/openapi.json has all routes.");
+  }
   const detail = `This task has no route. ${LOCAL_REASONS[reason]}. Run it in the web app or the CLI.`;
   throw new HttpError(404, "TASK_NOT_SERVED", detail);
 }
@@ -104,14 +109,16 @@ async function start(server: ServerContext): Promise<void> {
     },
     describe(error, { id, body, transactions }) {
       // The task's own advice is to start again, but the server runs the remaining steps itself.
-      if (error instanceof InputError && error.code === APPROVAL_PENDING)
+      if (error instanceof InputError && error.code === APPROVAL_PENDING) {
         return {
           message: "The task continues when an approver agrees. Do not send a new request.",
           approval: must(error.fix?.record, "the approval's id"),
         };
+      }
       const known = taskProblem(error, body);
-      if (known === undefined)
+      if (known === undefined) {
         server.log.warn(`${id} failed: ${error instanceof Error ? error.stack : error}`);
+      }
       return { ...problemOf(known), request: id, transactions };
     },
   });
@@ -121,10 +128,13 @@ async function start(server: ServerContext): Promise<void> {
     ...(await servedReads(server.settings.nodeUrl, pool)),
   ];
   const dryRuns = new ConcurrencyLimit("dry runs");
-  for (const [domain, declaration] of Object.entries(DOMAINS))
-    for (const task of await loadTasks(declaration))
-      if (task.localReason === undefined)
+  for (const [domain, declaration] of Object.entries(DOMAINS)) {
+    for (const task of await loadTasks(declaration)) {
+      if (task.localReason === undefined) {
         operations.push(taskOperation({ server, requests, performTask, dryRuns }, domain, task));
+      }
+    }
+  }
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
   const description = { summary: "Explains why there is no such route", responses: {} };
@@ -140,11 +150,12 @@ async function start(server: ServerContext): Promise<void> {
     async handle({ reply, baseUrl }) {
       const disabled = await domains.read();
       const key = [baseUrl, ...disabled].join();
-      if (document?.key !== key)
+      if (document?.key !== key) {
         document = {
           key,
           text: JSON.stringify(openApiDocument(operations, baseUrl, disabled)),
         };
+      }
       reply.type(JSON_TYPE);
       return document.text;
     },

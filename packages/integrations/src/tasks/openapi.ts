@@ -68,8 +68,9 @@ function withReferences(value: unknown, schemas: Map<string, unknown>): unknown 
   );
   const { title, description, ...schema } = copy;
   // Java clients use 32 bits for an integer without a format.
-  if (schema["type"] === "integer" && Number(schema["maximum"]) >= 2 ** 31)
+  if (schema["type"] === "integer" && Number(schema["maximum"]) >= 2 ** 31) {
     return { ...copy, format: "int64" };
+  }
   if (typeof title !== "string") return copy;
   assert(isDeepStrictEqual(schemas.get(title) ?? schema, schema), `two schemas are named ${title}`);
   schemas.set(title, schema);

@@ -61,12 +61,14 @@ export function objectOf(
 export function readParameters<P extends Parameters>(parameters: P, given: URLSearchParams): ValuesOf<P>;
 export function readParameters(parameters: Parameters, given: URLSearchParams): ValuesOf<Parameters> {
   // A misspelled `dryRun` must not run the task.
-  for (const name of given.keys())
-    if (!Object.hasOwn(parameters, name))
+  for (const name of given.keys()) {
+    if (!Object.hasOwn(parameters, name)) {
       throw invalidField(
         name,
         `is unknown. The parameters are: ${Object.keys(parameters).join(", ") || "none"}.`,
       );
+    }
+  }
   const values = Object.entries(parameters).map(([name, { read, isRequired, defaultValue, description }]) => {
     const [text, repeated] = given.getAll(name);
     if (text === undefined && !isRequired) return [name, defaultValue];

@@ -182,11 +182,14 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
         outer.currency ??
         (await linkedCurrency(json, outer)));
     const written: Record<string, unknown> = {};
-    for (const [name, output, shown] of outputs)
-      if (json[name] !== undefined)
+    for (const [name, output, shown] of outputs) {
+      if (json[name] !== undefined) {
         written[shown] = await output.write(json[name], { ...outer, currency, unit });
-    if (hasPrice)
+      }
+    }
+    if (hasPrice) {
       Object.assign(written, await netPriceOf(Object(json["price"]), { ...outer, currency, unit }));
+    }
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };
@@ -215,8 +218,9 @@ function variantOutput(
   const properties: Record<string, JsonSchema> = {
     kind: choiceSchema(Object.entries(kinds).map(([kind, it]) => shownKind(it, kind))),
   };
-  for (const [name, schema] of [...outputs.values()].flatMap((it) => Object.entries(it.properties)))
+  for (const [name, schema] of [...outputs.values()].flatMap((it) => Object.entries(it.properties))) {
     properties[name] = JSON.stringify(properties[name] ?? schema) === JSON.stringify(schema) ? schema : {};
+  }
   return {
     schema: objectOf(title, properties, ["kind"]),
     write: async ({ kind, ...json }: Untyped, context) => ({
@@ -233,8 +237,9 @@ function choiceSchema(names: readonly string[]): JsonSchema {
 
 function scalarSchema(shape: Shape): JsonSchema {
   if (shape.kind === "choice") return choiceSchema(shape.names);
-  if (shape === Amount.schema.shape)
+  if (shape === Amount.schema.shape) {
     return { ...jsonSchemaOf(shape), description: "In minor units, such as cents." };
+  }
   return shape.kind === "integer" || shape.kind === "boolean" ? jsonSchemaOf(shape) : TEXT;
 }
 
@@ -245,8 +250,9 @@ export function outputOf(shape: Shape, title: string, hasCurrency = false): Outp
   if (shape.kind === "optional") return outputOf(shape.of, title, hasCurrency);
   if (shape.kind === "tuple") return tupleOutput(shape.fields, title, hasCurrency);
   if (shape.kind === "variant") return variantOutput(shape.kinds, title, hasCurrency);
-  if (shape.kind === "u64")
+  if (shape.kind === "u64") {
     return { schema: TIME, write: (json) => new Date(Number(BigInt(`${json}`) / MILLISECOND)).toISOString() };
+  }
   if (shape.kind !== "list") return { schema: scalarSchema(shape), write: (json) => json };
   const item = outputOf(shape.of, title, hasCurrency);
   return {

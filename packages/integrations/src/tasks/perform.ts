@@ -130,8 +130,9 @@ async function readFile(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> 
 }
 
 function describeStop({ ops, preview: result, refusal }: DryRunStop) {
-  if (refusal?.code === "APPROVAL_NEEDED")
+  if (refusal?.code === "APPROVAL_NEEDED") {
     return { message: "An approver must agree. Without dryRun, the server requests that.", isChecked: false };
+  }
   if (refusal !== undefined) throw refusal;
   const prediction =
     result.kind === "unknown"
@@ -176,8 +177,9 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
     onWarning: (it) => warnings.push(it),
     completeSummaries,
     confirm(it) {
-      if (accepted !== undefined || base.options.dryRun !== true)
+      if (accepted !== undefined || base.options.dryRun !== true) {
         requireAcceptedTerms(it, accepted, ACCEPT_TERMS);
+      }
       terms = it.terms ?? terms;
       summary.push(...summaryLines({ ...it, warnings: [] }));
       warnings.push(...(it.warnings ?? []));
@@ -197,16 +199,19 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
     return { message: report.message, result, summary, warnings };
   } catch (error) {
     const refusal = error instanceof DryRunStop ? error.refusal : error;
-    if (refusal instanceof TransactionError)
+    if (refusal instanceof TransactionError) {
       refusal.advice = await withTaskNames(
         refusal.advice,
         (it) => `the task ${it.name.replaceAll(".", "/")}`,
       );
+    }
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
-    if (error instanceof DryRunStop)
+    if (error instanceof DryRunStop) {
       return { ...describeStop(error), ...(terms && { terms }), summary, warnings };
-    if (error instanceof SignatureRequired)
+    }
+    if (error instanceof SignatureRequired) {
       return { ...(await describeUnsigned(client, error.step)), summary, warnings };
+    }
     throw error;
   }
 }

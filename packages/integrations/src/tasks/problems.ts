@@ -34,13 +34,16 @@ function fieldOf(error: Error, input: unknown): string | undefined {
 
 /** Undefined for an internal error. */
 export function taskProblem(error: unknown, input: unknown): HttpError | undefined {
-  if (error instanceof ApiError && [400, 410, 413, 422].includes(error.status))
+  if (error instanceof ApiError && [400, 410, 413, 422].includes(error.status)) {
     return new HttpError(error.status, error.code, error.message);
-  if (error instanceof ApiError && error.status === 429)
+  }
+  if (error instanceof ApiError && error.status === 429) {
     return new HttpError(429, "RATE_LIMITED", "The node limits this server's requests. Try again shortly.");
+  }
   const isInvalidValue = error instanceof ClientError && INVALID_VALUE_CODES.includes(error.code);
-  if (!(isInvalidValue || error instanceof InputError || error instanceof TransactionError))
+  if (!(isInvalidValue || error instanceof InputError || error instanceof TransactionError)) {
     return toHttpError(error);
+  }
   const code = isInvalidValue || error.code === "USAGE" ? INPUT_INVALID : error.code;
   const detail = `${error.message}. ${error.advice}`.trim();
   return new HttpError(STATUSES.get(code) ?? 422, code, detail).about(fieldOf(error, input));

@@ -103,8 +103,9 @@ async function nameOf(client: TaskClient, text: string): Promise<string | undefi
 }
 
 async function readRecord(client: TaskClient, entity: Entity, id: unknown) {
-  if (entity.idKind !== "pord" || !(id instanceof Uint8Array))
+  if (entity.idKind !== "pord" || !(id instanceof Uint8Array)) {
     return { record: await client.require(entity, id) };
+  }
   // Concurrent reads must not share an entry of the spool on disk.
   const reader = new TaskClient({ ...client.options, spool: undefined, localKey: undefined });
   const order = await client.require(purchaseOrders, toId("pord", id));
@@ -123,7 +124,8 @@ const PART = tuple({
 });
 
 function recordOperation(domain: string, entity: Entity): Operation {
-  const [name, item] = [pascalCase(entity.noun), recordOf(entity)];
+  const name = pascalCase(entity.noun);
+  const item = recordOf(entity);
   const { schema, write } = outputOf(entity.noun === "part" ? PART.shape : item.shape, `${name}Response`);
   const added = { names: NAMES, ...(entity.idKind === "pord" && { lockedFiles: LOCKED_FILES }) };
   return operation({
@@ -136,8 +138,9 @@ function recordOperation(domain: string, entity: Entity): Operation {
       const { record, lockedFiles } = await readRecord(client, entity, id);
       const json = toJson(item, { id, record });
       const names: Record<string, string | undefined> = {};
-      for (const it of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX))
+      for (const it of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX)) {
         names[it] = await nameOf(client, it).catch(ignoreDenial);
+      }
       return { ...Object(await write(json, { client, reads: new Map() })), names, lockedFiles };
     },
   });

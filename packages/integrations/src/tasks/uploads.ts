@@ -15,12 +15,13 @@ const RETENTION_DAYS = 14;
 const DAY_MS = 86_400_000;
 
 export function requireUploadSize(bytes: number): void {
-  if (bytes > UPLOAD_BYTES_MAX)
+  if (bytes > UPLOAD_BYTES_MAX) {
     throw new HttpError(
       413,
       "FILE_TOO_LARGE",
       `This API takes and returns files of up to ${UPLOAD_BYTES_MAX} bytes.`,
     );
+  }
 }
 
 export class Uploads {
@@ -45,12 +46,13 @@ export class Uploads {
     await this.db.query("DELETE FROM uploads WHERE expires < ?", [Date.now()]);
     const others = await this.db.query("SELECT size FROM uploads WHERE caller = ? AND id <> ?", [caller, id]);
     const total = others.reduce((sum, it) => sum + numberIn(it, "size"), size);
-    if (others.length >= STORED_FILES_MAX || total > STORED_BYTES_MAX)
+    if (others.length >= STORED_FILES_MAX || total > STORED_BYTES_MAX) {
       throw new HttpError(
         429,
         "UPLOAD_QUOTA",
         `An API key can store ${STORED_FILES_MAX} files and ${STORED_BYTES_MAX} bytes. Files expire after ${RETENTION_DAYS} days.`,
       );
+    }
     await this.db.query(
       "INSERT INTO uploads VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (caller, id) DO UPDATE SET expires = excluded.expires",
       [caller, id, name, size, Date.now() + RETENTION_DAYS * DAY_MS, content],

@@ -149,12 +149,13 @@ export function taskOperation(
     ...taskRoute(domain, task, input.schema),
     bodyWithout: (disabled) => inputOf(task, disabled).schema,
     async handle(call, { dryRun, wait }, caller) {
-      if (call.client.options.for === undefined)
+      if (call.client.options.for === undefined) {
         throw new HttpError(
           403,
           "DELEGATED_KEY_REQUIRED",
           "This server has a session key, so it runs no tasks. Use a server that is appointed to the company's staff.",
         );
+      }
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
       if (dryRun) {

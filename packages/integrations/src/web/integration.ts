@@ -45,8 +45,9 @@ async function warnIfNodeRefusesOrigin(
   const request = { method: "OPTIONS", headers: { origin: publicUrl }, redirect: "error", signal } as const;
   const response = await fetch(`${nodeUrl}/v1/status`, request).catch(() => undefined);
   await response?.body?.cancel();
-  if (response?.headers.has("access-control-allow-origin") === false)
+  if (response?.headers.has("access-control-allow-origin") === false) {
     log.warn(`Browsers cannot use the node at ${nodeUrl}. Add ${publicUrl} to its api.cors-origins.`);
+  }
 }
 
 export const web: Integration = {
@@ -57,12 +58,14 @@ export const web: Integration = {
     const signOn = config.has("sign-on") ? readSignOnSettings(config.section("sign-on")) : undefined;
     const namesUrl = signOn === undefined ? readOrigin(config, "names-url") : publicUrl;
     if (!(config.boolean("enabled") ?? signOn !== undefined)) return () => undefined;
-    for (const [key, url] of Object.entries({ "public-url": publicUrl, "public-node-url": nodeUrl }))
-      if (!isSecureUrl(url))
+    for (const [key, url] of Object.entries({ "public-url": publicUrl, "public-node-url": nodeUrl })) {
+      if (!isSecureUrl(url)) {
         throw new InputError(
           `the web app cannot use ${url} without HTTPS`,
           `Set ${key} to an https address.`,
         );
+      }
+    }
     return async (server) => {
       const app = new WebApp(() => configOf(server, signOn !== undefined, namesUrl));
       if (!(await app.isBuilt())) server.log.warn("The web app has not been built. Run `pnpm build`.");

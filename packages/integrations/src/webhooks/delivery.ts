@@ -63,11 +63,13 @@ async function send(
   const next = nextAttemptMs(options, webhook, failure);
   const reason = `${name}: ${failure.reason}`;
   store.recordFailure(webhook, reason, timer.nowMs(), next);
-  if (next === undefined)
+  if (next === undefined) {
     log.warn(
       `Webhook ${webhook.id} failed at ${reason}. Run \`touchmark integrations webhook resume ${webhook.id}\`.`,
     );
-  else if (webhook.attempts === 0) log.warn(`Webhook ${webhook.id} is retrying ${reason}.`);
+  } else if (webhook.attempts === 0) {
+    log.warn(`Webhook ${webhook.id} is retrying ${reason}.`);
+  }
   return false;
 }
 

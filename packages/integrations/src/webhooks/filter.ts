@@ -29,8 +29,9 @@ function contains(json: unknown, ids: readonly string[]): boolean {
 
 /** A misspelt filter would silently deliver nothing. */
 export function checkFilter({ events, about }: Filter): void {
-  if (events.length > ITEMS_MAX || about.length > ITEMS_MAX)
+  if (events.length > ITEMS_MAX || about.length > ITEMS_MAX) {
     throw new InputError(`a filter has more than ${ITEMS_MAX} items`, "Use prefixes such as order.*.");
+  }
   const names = [...registry.events.map((it) => it.name), ...NOTICE_TYPES];
   for (const pattern of events.filter((it) => !names.some((name) => matchesName(it, name)))) {
     const match = closestMatch(pattern, [...names, ...names.map((it) => it.replace(/\..*/, ".*"))]);
@@ -40,8 +41,9 @@ export function checkFilter({ events, about }: Filter): void {
     );
   }
   const invalid = about.find((it) => isRejection(fromBech32m(it)));
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     throw new InputError(`${JSON.stringify(invalid)} is not an id`, "Give a complete id, such as unit1….");
+  }
 }
 
 export function selects({ events }: Filter, type: string): boolean {

@@ -73,9 +73,11 @@ export class WebhookStore {
   add({ url, owner, events, about, cursor }: NewWebhook): Webhook & { readonly secret: string } {
     checkFilter({ events, about });
     checkCursor(cursor);
-    if (this.list().filter((it) => it.owner === owner).length >= WEBHOOKS_PER_OWNER_MAX)
+    if (this.list().filter((it) => it.owner === owner).length >= WEBHOOKS_PER_OWNER_MAX) {
       throw new InputError(`you already have ${WEBHOOKS_PER_OWNER_MAX} webhooks`, "Remove one first.");
-    const [id, secret] = [`wh_${randomBytes(ID_BYTES).toString("hex")}`, newSecret()];
+    }
+    const id = `wh_${randomBytes(ID_BYTES).toString("hex")}`;
+    const secret = newSecret();
     // The server prunes in another process, so the check and the change share a transaction.
     this.db.transaction(() => {
       this.log.requireRetained(cursor);
@@ -114,8 +116,9 @@ export class WebhookStore {
   /** Revoking an API key, on any replica, also ends the deliveries that it asked for. */
   async removeRevoked(keys: ApiKeys, webhooks: readonly Webhook[] = this.list()): Promise<void> {
     const owners = new Set(webhooks.flatMap((it) => it.owner ?? []));
-    for (const owner of owners)
+    for (const owner of owners) {
       if (await keys.isRevoked(owner)) this.db.run("DELETE FROM webhooks WHERE owner = ?", [owner]);
+    }
   }
 
   /** Clears a failure. With a cursor, delivery continues after it, which repeats or skips events. */

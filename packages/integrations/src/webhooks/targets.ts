@@ -48,15 +48,18 @@ export class TargetPolicy {
   /** Checks everything but the addresses of a host name. */
   parse(text: string): URL {
     const url = text.length <= URL_LENGTH_MAX ? URL.parse(text) : null;
-    if (url === null || !/^https?:$/.test(url.protocol))
+    if (url === null || !/^https?:$/.test(url.protocol)) {
       throw new InputError("invalid webhook URL", "Give a URL such as https://erp.example/touchmark.");
-    if (url.username !== "" || url.password !== "")
+    }
+    if (url.username !== "" || url.password !== "") {
       throw new InputError("the webhook URL has a user name or password", "Verify the signature instead.");
+    }
     if (this.allowedOrigins.includes(url.origin)) return url;
     if (url.protocol !== "https:") throw notAllowed(`${url.origin} does not use HTTPS`);
     const literal = url.hostname.replace(/^\[(.*)\]$/, "$1");
-    if (isIP(literal) !== 0 && !isPublicAddress(literal))
+    if (isIP(literal) !== 0 && !isPublicAddress(literal)) {
       throw notAllowed(`${literal} is not a public address`);
+    }
     return url;
   }
 

@@ -113,8 +113,9 @@ export class WorkerPool<T extends Jobs<T>> {
     const { caller } = owner;
     const queue = this.queues.get(caller) ?? pLimit(1);
     this.queues.set(caller, queue);
-    if (queue.activeCount + queue.pendingCount >= JOBS_PER_CALLER_MAX)
+    if (queue.activeCount + queue.pendingCount >= JOBS_PER_CALLER_MAX) {
       throw unavailable(`This API key has ${JOBS_PER_CALLER_MAX} files or queries in progress`);
+    }
     return deserialize(await queue(() => this.turns(() => this.execute({ name, args }, owner))));
   }
 

@@ -114,7 +114,8 @@ export async function sealSecret(
   using: KeyFileCrypto,
 ): Promise<SealedSecret> {
   if (passphrase === undefined) return { scheme: PLAIN, box: bytesToHex(bytes) };
-  const [salt, nonce] = [randomHex(SALT_BYTES), randomHex(NONCE_BYTES)];
+  const salt = randomHex(SALT_BYTES);
+  const nonce = randomHex(NONCE_BYTES);
   const settings = { scheme: ENCRYPTED, cost: scryptCostOf(passphrase), salt, nonce } as const;
   const { key, algorithm } = await cipherOf(using, passphrase, context, settings);
   const box = await crypto.subtle.encrypt(algorithm, key, Uint8Array.from(bytes));

@@ -114,10 +114,11 @@ export class EmbeddedNode implements LightSource {
     what: string,
     attempt: (node: TouchmarkNode) => Promise<T | undefined> | T | undefined,
   ): Promise<T> {
-    for (const deadline = performance.now() + WAIT_MS_MAX; performance.now() < deadline; ) {
+    for (const deadline = performance.now() + WAIT_MS_MAX; performance.now() < deadline;) {
       const { isRunning, wantsRestart } = this.node.lifecycle;
-      if (!isRunning && (this.isStopping || !wantsRestart))
+      if (!isRunning && (this.isStopping || !wantsRestart)) {
         throw new ClientError("NODE_UNREACHABLE", this.url, "it has stopped");
+      }
       const result = isRunning ? await attempt(this.node) : undefined;
       if (result !== undefined) return result;
       await setTimeout(POLL_INTERVAL_MS);

@@ -218,8 +218,9 @@ export class Follower {
   private announce(finality: FinalityCertificate): void {
     const { transport } = this.options;
     const bytes = encode(message, { kind: "finality", finality });
-    for (const { key } of transport.connections)
+    for (const { key } of transport.connections) {
       if (!this.isMember(key)) transport.send(key, "consensus", bytes);
+    }
   }
 
   private tick(): void {

@@ -114,7 +114,8 @@ export class LocalNetwork<Op extends Named> {
     );
     const passphrase = () => Promise.reject(new Error("no key of a local network is encrypted"));
     const starts = members.map(async ({ key, port }, at) => {
-      const [home, validatorKeyFile] = [join(directory, `home-${at}`), join(directory, `key-${at}.json`)];
+      const home = join(directory, `home-${at}`);
+      const validatorKeyFile = join(directory, `key-${at}.json`);
       await writeKeyFile(validatorKeyFile, key, undefined);
       const settings = { ...shared, "p2p.port": `${port}` };
       const peers = addresses.toSpliced(at, 1);

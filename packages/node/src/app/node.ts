@@ -155,11 +155,13 @@ async function openStorage(
       ...pruningOf(config["storage.retention-days"], config["storage.archive"], params.retainedHeights),
     }),
   );
-  if (executor.hasRebuiltTree)
+  if (executor.hasRebuiltTree) {
     log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
+  }
   // N-367: a state sync changes the version without an activation.
-  if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION)
+  if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION) {
     writeHomeVersion(paths.home, LEDGER_VERSION);
+  }
   const metrics = new NodeMetrics();
   lifecycle.add(logDamage(paths.data, log, metrics));
   executor.onFault = (report) => logFault(report, log, metrics);
@@ -324,8 +326,9 @@ export class TouchmarkNode {
       metrics,
       now: Date.now,
     });
-    for (const it of [this.clocks, this.peerManager, mempool, rateLimiter, loop, follower, transport])
+    for (const it of [this.clocks, this.peerManager, mempool, rateLimiter, loop, follower, transport]) {
       lifecycle.add(it);
+    }
 
     this.membership = new Membership({
       executor,
@@ -424,8 +427,9 @@ export class TouchmarkNode {
       this.watchSync(this.sync.catchUp());
       // N-64: peers must first confirm that the WAL lacks no batch that this validator signed.
       await this.membership.maySign;
-      if (lifecycle.isRunning)
+      if (lifecycle.isRunning) {
         this.protocol.loop.start({ records, stateHeight: executor.height, observeOnly: false });
+      }
     } catch (error) {
       if (!(error instanceof NodeError)) throw error;
       lifecycle.fail(error);
@@ -442,10 +446,11 @@ export class TouchmarkNode {
   /** N-368: otherwise the replica stalls, because no block is executed. It then asks for a snapshot. */
   private handleEarlierBlock(height: Height, version: number): void {
     const at = this.home.paths.home;
-    if (version === LEDGER_VERSION - 1 && previousProgram("touchmark-node", process.env) !== undefined)
+    if (version === LEDGER_VERSION - 1 && previousProgram("touchmark-node", process.env) !== undefined) {
       this.lifecycle.stop(new NodeError("PREVIOUS_PROGRAM_REQUIRED", { at }));
-    else if (this.snapshots.needsEveryBlock) this.lifecycle.fail(earlierVersion(at, height, version));
-    else {
+    } else if (this.snapshots.needsEveryBlock) {
+      this.lifecycle.fail(earlierVersion(at, height, version));
+    } else {
       this.snapshots.canExecuteBlocks = false;
       this.log.warn(EARLIER_BLOCK_WARNING, { height, version, programVersion: LEDGER_VERSION });
     }
@@ -458,9 +463,9 @@ export class TouchmarkNode {
     // The replica would collect blocks that cannot be executed yet, and then adopt a newer checkpoint.
     this.protocol.loop.stop();
     log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
-    if (await sync.download(height, needs, (chunks) => executor.importChunks(chunks)))
+    if (await sync.download(height, needs, (chunks) => executor.importChunks(chunks))) {
       log.info("state sync complete; restarting", { height });
-    else if (lifecycle.isRunning) {
+    } else if (lifecycle.isRunning) {
       log.warn("state sync failed; restarting", { height, error: "no peer serves the snapshot" });
       this.hasSyncFailed = true;
       sync.abandon();
@@ -521,10 +526,12 @@ export class TouchmarkNode {
         metrics.replicaEvent(event);
         if (event.kind === "clock") this.clocks.setConfirmed(event.status === "confirmed");
         if (event.kind === "laneInFuture") this.clocks.reportFutureLane(event.lane, event.head);
-        if (event.kind === "blockUnavailable" && this.snapshots.needsEveryBlock)
+        if (event.kind === "blockUnavailable" && this.snapshots.needsEveryBlock) {
           this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
-        if (event.kind === "snapshotUnavailable")
+        }
+        if (event.kind === "snapshotUnavailable") {
           this.log.warn(SNAPSHOT_UNAVAILABLE_WARNING, { height: event.height });
+        }
       },
       observed: (from, message) => this.liveness.record(from, message),
       pong: (from, pong) => this.clocks.recordPong(from, pong),

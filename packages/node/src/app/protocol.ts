@@ -160,8 +160,9 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
-    if (options.isClockWrong())
+    if (options.isClockWrong()) {
       return Promise.resolve(transactions.map(() => ({ status: "rejected", code: "NODE_CLOCK_WRONG" })));
+    }
     if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
     return follower.submit(transactions.map((it) => it.bytes));
   };
@@ -240,8 +241,9 @@ export function createPeerHandlers(
     request(from, name, body) {
       if (name === SUBMIT_REQUEST) {
         // N-67: a node without a lane rejects forwarded transactions. The follower tries another validator.
-        if (!loop.isRunning || !loop.committees.hasLane)
+        if (!loop.isRunning || !loop.committees.hasLane) {
           return Promise.reject(new Error("this node is not an active validator"));
+        }
         return serveSubmit(body, (transactions) => mempool.submit(transactions, from));
       }
       if (name === STATE_REQUEST) {

@@ -20,11 +20,12 @@ export function watchLedgerVersion(
   const check = (): void => {
     const { scheduled } = versionsOf(view);
     const reason = scheduled && upgradeObstacle(ledger, view, scheduled.upgrade);
-    if (scheduled !== undefined && reason !== undefined && checks % CHECKS_PER_WARNING === 0)
+    if (scheduled !== undefined && reason !== undefined && checks % CHECKS_PER_WARNING === 0) {
       log.warn("upgrade required: this node will stop when the scheduled upgrade starts", {
         upgrade: scheduleToText(scheduled),
         reason,
       });
+    }
     checks = reason === undefined ? 0 : checks + 1;
   };
   const timer = setInterval(check, CHECK_INTERVAL_MS);

@@ -21,7 +21,8 @@ export interface TimeSources {
 const EDGE_TIMEOUT = 3n * MILLISECOND;
 /** A sample is discarded if the readings around its edge are further apart: the process was preempted. */
 const EDGE_WIDTH_MAX = 20_000n;
-const [STARTUP_SAMPLES, STARTUP_ATTEMPTS] = [7, 21];
+const STARTUP_SAMPLES = 7;
+const STARTUP_ATTEMPTS = 21;
 
 /**
  * N-20: wall time minus monotonic time. Wall time has only millisecond resolution, so this waits for it to

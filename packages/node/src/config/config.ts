@@ -131,8 +131,9 @@ function checkPorts(settings: Settings, path: string): void {
 
 /** N-115: History is never pruned, so it would refill the space that pruning (N-49) frees. */
 function checkHistory(settings: Settings, path: string): void {
-  if (settings["storage.history"] && settings["storage.retention-days"] > 0)
+  if (settings["storage.history"] && settings["storage.retention-days"] > 0) {
     throw invalid(path, "storage.history requires storage.retention-days = 0");
+  }
 }
 
 /** N-148: A follower receives every block, so an unlisted one would bypass members mode. */
@@ -221,8 +222,9 @@ function settingsOf(
 
 function peersOf(path: string, list: unknown): readonly ConfiguredPeer[] {
   if (list === undefined) return [];
-  if (!Array.isArray(list) || list.length > PEERS_MAX)
+  if (!Array.isArray(list) || list.length > PEERS_MAX) {
     throw invalid(path, `expected at most ${PEERS_MAX} [[peer]] tables`);
+  }
   const peers = list.map((it: unknown, i) => peerOf(`${path}: peer ${i + 1}`, it));
   const keys = new Set(peers.map((it) => it.key.join()));
   if (keys.size < peers.length) throw invalid(path, "two peers have the same key");
@@ -232,14 +234,16 @@ function peersOf(path: string, list: unknown): readonly ConfiguredPeer[] {
 function peerOf(source: string, entry: unknown): ConfiguredPeer {
   if (!isTable(entry)) throw invalid(source, "expected a table with key and addresses");
   const unknown = Object.keys(entry).find((name) => name !== "key" && name !== "addresses");
-  if (unknown !== undefined && !hasNextRelease())
+  if (unknown !== undefined && !hasNextRelease()) {
     throw invalid(source, `unknown field ${unknown}${hint(unknown, ["key", "addresses"])}`);
+  }
   const { key, addresses } = entry;
   const bytes = typeof key === "string" ? hexToBytes(key) : undefined;
   if (bytes === undefined || !isValidatorKey(bytes)) throw invalid(source, "key must be 64 hex digits");
   const isList = Array.isArray(addresses) && addresses.length >= 1 && addresses.length <= ADDRESSES_MAX;
-  if (!isList || !addresses.every(isAddress))
+  if (!isList || !addresses.every(isAddress)) {
     throw invalid(source, "addresses must be 1 to 8 multiaddresses such as /ip4/192.0.2.7/tcp/7701");
+  }
   return { key: bytes, addresses };
 }
 
@@ -252,8 +256,9 @@ export function isAddress(value: unknown): value is string {
 /** Parses the value of `--peer`: KEY@ADDRESS[,ADDRESS...]. */
 export function parsePeerFlag(text: string): ConfiguredPeer {
   const [key, list] = text.split("@");
-  if (list === undefined)
+  if (list === undefined) {
     throw invalid(`--peer ${text}`, "expected KEY@ADDRESS, such as KEY@/ip4/192.0.2.7/tcp/7701");
+  }
   return peerOf(`--peer ${text}`, { key, addresses: list.split(",") });
 }
 

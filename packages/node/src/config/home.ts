@@ -183,8 +183,9 @@ export async function createHome(ledger: Ledger, options: CreateHomeOptions): Pr
   }
   const { genesisFile, secretFile } = options;
   const genesis = readGenesis(ledger, genesisFile);
-  if (secretFile === undefined && genesis.secretDigest !== undefined)
+  if (secretFile === undefined && genesis.secretDigest !== undefined) {
     throw new NodeError("SECRET_REQUIRED", { at: genesisFile });
+  }
   const secrets = secretFile === undefined ? NO_SECRETS : readSecretFile(secretFile, genesis);
   const tempPath = `${options.home}.new-${process.pid}`;
   const paths = homePaths(tempPath);
@@ -243,8 +244,9 @@ async function installEncryptionKeys(
   { validatorKeyFile, passphrase }: CreateHomeOptions,
   path: string,
 ): Promise<void> {
-  if (validatorKeyFile === undefined)
+  if (validatorKeyFile === undefined) {
     return await writeEncryptionKeys(path, [newEncryptionKeyPair()], passphrase);
+  }
   const source = encryptionKeyPathOf(validatorKeyFile);
   if (await encryptionKeysNeedPassphrase(source)) return copyFileSync(source, path);
   const isEncrypted = await keyNeedsPassphrase(validatorKeyFile);
@@ -266,8 +268,9 @@ export async function protectEncryptionKeys(paths: HomePaths, passphrase: string
   if (passphrase === undefined) return;
   const path = paths.encryptionKeys;
   const keys = await readEncryptionKeys(path, () => Promise.resolve(passphrase));
-  if (keys.length > 0 && !(await encryptionKeysNeedPassphrase(path)))
+  if (keys.length > 0 && !(await encryptionKeysNeedPassphrase(path))) {
     await writeEncryptionKeys(path, keys, passphrase);
+  }
 }
 
 export async function generateKeyFile(path: string, passphrase: string | undefined): Promise<void> {

@@ -24,7 +24,8 @@ export interface ReloadPlan {
 function peerChanges(before: readonly ConfiguredPeer[], after: readonly ConfiguredPeer[]): readonly string[] {
   const byKey = (peers: typeof before) =>
     new Map(peers.map((it) => [bytesToHex(it.key), it.addresses.join()]));
-  const [old, next] = [byKey(before), byKey(after)];
+  const old = byKey(before);
+  const next = byKey(after);
   return [...new Set([...old.keys(), ...next.keys()])]
     .filter((key) => old.get(key) !== next.get(key))
     .map((key) => `peer ${key} (${next.get(key) ?? "removed"})`);
@@ -48,11 +49,12 @@ export function planReload(current: OpenedHome, overrides: Overrides): ReloadPla
   const text = readConfigText(paths.config);
   const wanted = readConfig({ path: paths.config, ...overrides }, text);
   const reason = whyIncomplete(text, current.config, wanted);
-  if (reason !== undefined)
+  if (reason !== undefined) {
     throw new NodeError("CONFIG_INVALID", {
       at: paths.config,
       detail: `the file may be incomplete: ${reason}`,
     });
+  }
   checkConfig({ ...current, config: wanted });
   const wantedTls = readTlsFiles(paths.home, wanted, current.tls);
   // A listener cannot switch between HTTP and HTTPS.

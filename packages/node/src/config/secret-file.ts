@@ -44,8 +44,9 @@ export function parseSecrets(text: string, genesis: SecretGenesis, at: string): 
   if (secret === undefined) throw wrong("expected 64 hex digits on each line");
   if (!isSecretOf(nativeHasher, genesis, secret)) throw wrong("it does not match the digest in the genesis");
   // A former operator knows the first secret, and anyone can guess the zero secret.
-  if (includes(laterSecrets, secret) || includes(laterSecrets, ZERO_SECRET))
+  if (includes(laterSecrets, secret) || includes(laterSecrets, ZERO_SECRET)) {
     throw wrong("a later line repeats the first secret, or has only zeros");
+  }
   return { secret, laterSecrets };
 }
 
@@ -67,8 +68,9 @@ export function readSecretText(path: string): string {
 
 /** The file is readable only by its owner. Writes nothing for a public chain. */
 export function writeSecretFile(path: string, { secret, laterSecrets }: LedgerSecrets): void {
-  if (!equalBytes(secret, ZERO_SECRET))
+  if (!equalBytes(secret, ZERO_SECRET)) {
     writePrivateFile(path, [secret, ...laterSecrets].map(ledgerSecretToText).join(""));
+  }
 }
 
 /**
@@ -93,6 +95,7 @@ export function requireOwnerOnly(path: string): void {
 
 /** Without a secret, proofs would reveal the records that members mode hides. */
 export function requireSecretForMembers(settings: Settings, { secret }: LedgerSecrets, at: string): void {
-  if (settings["api.access"] === "members" && equalBytes(secret, ZERO_SECRET))
+  if (settings["api.access"] === "members" && equalBytes(secret, ZERO_SECRET)) {
     throw new NodeError("MEMBERS_NEEDS_SECRET", { at });
+  }
 }

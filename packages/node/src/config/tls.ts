@@ -9,11 +9,13 @@ import type { Settings } from "./settings.ts";
 /** N-143: Tokens and private records must not cross a network unencrypted by accident. */
 export function checkTransport(settings: Settings): void {
   const hasTls = settings["api.tls-cert"] !== "";
-  if (hasTls !== (settings["api.tls-key"] !== ""))
+  if (hasTls !== (settings["api.tls-key"] !== "")) {
     throw new NodeError("CONFIG_INVALID", { at: "api.tls-cert and api.tls-key must be set together" });
+  }
   const hasProxy = splitList(settings["api.trusted-proxies"]).length > 0;
-  if (!hasTls && !hasProxy && !isLoopback(settings["api.host"]) && !settings["api.allow-insecure"])
+  if (!hasTls && !hasProxy && !isLoopback(settings["api.host"]) && !settings["api.allow-insecure"]) {
     throw new NodeError("API_INSECURE", { at: `api.host is ${settings["api.host"]}` });
+  }
 }
 
 /** N-143: Reads and validates the API's TLS files. Returns undefined if TLS is not configured. */
@@ -29,7 +31,8 @@ export function readTlsFiles(home: string, settings: Settings, current?: TlsFile
   };
   const files = { cert: read("api.tls-cert"), key: read("api.tls-key") };
   const detail = tlsProblem(files, current);
-  if (detail !== undefined)
+  if (detail !== undefined) {
     throw new NodeError("TLS_INVALID", { at: resolve(home, settings["api.tls-cert"]), detail });
+  }
   return files;
 }

@@ -52,8 +52,9 @@ export class CommitteeRegistry {
     this.current = this.register(epoch, validators);
     // Each block predicts the next committee, and the epoch's last block decides it. Y-1: so does a checkpoint,
     // which can be adopted while earlier blocks are still being executed.
-    if (epoch + 1 !== this.adoptedEpoch)
+    if (epoch + 1 !== this.adoptedEpoch) {
       this.register(Epoch.of(epoch + 1), nextValidators ?? validators, nextSettings.version);
+    }
     // K-2: after a recovery, the next validators have never been joiners.
     const all = new Map(
       [...validators, ...joiners, ...(nextValidators ?? [])].map((key) => [bytesToKey(key), key]),

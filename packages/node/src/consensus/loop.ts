@@ -241,8 +241,9 @@ export class ConsensusLoop {
         this.reject(from, message, verified.code, this.committees.current.epoch);
         return;
       }
-      if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined)
+      if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined) {
         this.peerHeights.record(from, message.height);
+      }
       void this.accept(from, verified);
     }
   }
@@ -329,8 +330,9 @@ export class ConsensusLoop {
     if (isPredicted && !this.trustsOpenEpoch) return false;
     if (epoch !== undefined && witnesses?.trusts(epoch) === false && !this.isOfEndedEpoch(message)) {
       const certificates = certificatesOf(message);
-      if (certificates.length > 0)
+      if (certificates.length > 0) {
         return this.passIfConfirmed(from, message, epoch, witnesses.confirm(from, epoch, certificates));
+      }
       // S-7: forged pongs and batches could move this node's lane into the future, which cannot be undone.
       if (AGREEMENT_KINDS.has(message.kind) || message.kind === "pong") return false;
     }
@@ -355,11 +357,13 @@ export class ConsensusLoop {
     if (message.kind === "snapshot") {
       const signers =
         message.changes.at(-1)?.validators ?? this.committees.committeeOf(message.knownEpoch)?.keys;
-      if (!signers || this.options.snapshots?.accepts(from, message.manifest.height, signers) === false)
+      if (!signers || this.options.snapshots?.accepts(from, message.manifest.height, signers) === false) {
         return;
+      }
     }
-    if ((message.kind === "finality" || message.kind === "block") && !this.isOfEndedEpoch(message))
+    if ((message.kind === "finality" || message.kind === "block") && !this.isOfEndedEpoch(message)) {
       this.options.listener.certified?.(message.finality);
+    }
     if (message.kind === "pong" && this.trustsOpenEpoch) this.options.listener.pong(from, message);
     this.step({ kind: "message", from, message });
   }
@@ -494,13 +498,15 @@ export class ConsensusLoop {
   private persist(record: WalRecord): void {
     const { wal, mempool } = this.options;
     const position = wal.append(record);
-    if (record.kind === "sent" && record.message.kind === "prepare")
+    if (record.kind === "sent" && record.message.kind === "prepare") {
       this.prepared.set(record.message.height, record.message.digest);
+    }
     // P-11: a certificate often arrives before the block's execution ends, and is then written meanwhile.
-    if (record.kind === "finality")
+    if (record.kind === "finality") {
       wal.whenDurable(() => {
         this.durableFinality = record.finality;
       });
+    }
     if (record.kind !== "checkpoint") return;
     // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
     for (const it of record.checkpoint.retained) {
@@ -596,8 +602,9 @@ export class ConsensusLoop {
     const bytes = encode(messageSchema, message);
     this.options.listener.sent?.(message.kind, to.length);
     for (const key of to) this.options.peers.send(key, bytes);
-    if (message.kind === "getSnapshot")
+    if (message.kind === "getSnapshot") {
       for (const key of this.options.snapshots?.witnesses ?? []) this.options.peers.send(key, bytes);
+    }
   }
 }
 

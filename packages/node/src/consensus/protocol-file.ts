@@ -76,8 +76,9 @@ export async function loadFork(path: string): Promise<LoadedFork> {
   const defect = consensus.findForkDefect(exported);
   if (defect !== undefined) throw invalid(`${path} ${defect}`);
   const { rules, createReplica, forkId = digestOf(files) } = exported;
-  if (typeof forkId !== "string" || !FORK_ID.test(forkId))
+  if (typeof forkId !== "string" || !FORK_ID.test(forkId)) {
     throw invalid(`the forkId of ${path} must be a string of at most 32 letters, digits, dots and hyphens`);
+  }
   const fork = { rules, createReplica, forkId };
   loaded.set(path, fork);
   return fork;
@@ -100,8 +101,9 @@ export function checkElections(
   replica: object,
   committee: consensus.Committee,
 ): void {
-  if (replica instanceof consensus.Replica && replica.rules.election !== election)
+  if (replica instanceof consensus.Replica && replica.rules.election !== election) {
     throw invalid("the replica uses an election that the fork does not declare. Export its rules as `rules`");
+  }
   for (const it of [election, ...upgrades.flatMap((upgrade) => upgrade.election ?? [])]) {
     if (it === consensus.roundRobin) continue;
     for (const electorate of [committee, ...sampleCommittees()]) {

@@ -31,7 +31,13 @@ import {
 } from "./tables.ts";
 
 /** The records of a height. From `BODIES` on, chunks of bodies, receipts and events take turns. */
-const [OUTCOME, HEAD, BLOCK, RECEIPT_DIGESTS, BODIES, RECEIPTS, EVENTS] = [0, 1, 2, 3, 4, 5, 6];
+const OUTCOME = 0;
+const HEAD = 1;
+const BLOCK = 2;
+const RECEIPT_DIGESTS = 3;
+const BODIES = 4;
+const RECEIPTS = 5;
+const EVENTS = 6;
 const CHUNKED = [BODIES, RECEIPTS, EVENTS];
 /** An empty record has no frame. At most this many precede a record that is not empty. */
 export const EMPTY_RECORDS_MAX = CHUNKED.length - 1;
@@ -175,8 +181,9 @@ export class BlockHistory {
       if (item === undefined) return;
       yield item;
     }
-    for (const it of this.receipts(height, Math.max(0, from - leading.length)))
+    for (const it of this.receipts(height, Math.max(0, from - leading.length))) {
       yield encode(this.receiptSchema, it);
+    }
   }
 
   /** A block's events with indexes from `from` up to but excluding `end`, read lazily. */
@@ -187,8 +194,9 @@ export class BlockHistory {
     let index = from;
     for (const { receipt, event } of this.decoded(this.eventType, this.items(extent, EVENTS, from))) {
       source ??= this.decoded(this.receiptType, this.items(extent, RECEIPTS, receipt));
-      while (stored === undefined || index >= stored.firstEvent + stored.eventCount)
+      while (stored === undefined || index >= stored.firstEvent + stored.eventCount) {
         stored = this.next(source);
+      }
       yield { height, index, event, receipt: stored.receipt };
       if (++index >= end) return;
     }
@@ -207,8 +215,9 @@ export class BlockHistory {
   private *items(extent: Extent | undefined, kind: number, from: number): Iterable<Uint8Array> {
     if (extent === undefined) return;
     const size = chunkSize(kind);
-    for (let at = from - (from % size); chunkOf(kind, at) < extent.records; at += size)
+    for (let at = from - (from % size); chunkOf(kind, at) < extent.records; at += size) {
       yield* this.segments.read(extent, chunkOf(kind, at)).slice(Math.max(0, from - at));
+    }
   }
 
   private *decoded<V>(type: RecordType<V>, items: Iterable<Uint8Array>): Generator<V> {

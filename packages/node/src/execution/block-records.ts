@@ -144,8 +144,9 @@ function linkRulesOf({ catalog, registry }: Ledger) {
   for (const { name, visibility, fields: schemas } of registry.events) {
     const fields = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
     const audience = listAudienceOf(visibility) ?? "private";
-    if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => entities.has(it)))
+    if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => entities.has(it))) {
       events.set(name, { audience, fields });
+    }
   }
   return { entities, events };
 }
@@ -172,8 +173,9 @@ function addLinks(rules: LinkRules, links: Map<string, Link>, event: Named): voi
     // A list of private entities reads the links of every audience, so one link is enough.
     const audience = listAudienceOf(linked.visibility) === undefined ? "private" : definition.audience;
     const suffix = bytesToKey(entity) + audience;
-    for (const { id: of } of ids)
+    for (const { id: of } of ids) {
       if (of !== entity) links.set(bytesToKey(of) + suffix, { of, kind: linked.linkIndex, audience, entity });
+    }
   }
 }
 

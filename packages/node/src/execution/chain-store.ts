@@ -149,11 +149,13 @@ export class ChainStore implements ArchiveStore {
     this.firstLanes = readRecord(store, tables.firstLanes, SINGLETON_KEY);
     logs.blocks.firstHeight = this.first;
     logs.lanes.firstHeight = this.firstLanes ?? Height.min;
-    if (keepsHistory && !hasHistory(store))
+    if (keepsHistory && !hasHistory(store)) {
       store.write([recordWrite(tables.earliestState, SINGLETON_KEY, this.height)]);
+    }
     // A block executed without recording history would leave a gap, which makes the older history useless.
-    if (!keepsHistory && hasHistory(store))
+    if (!keepsHistory && hasHistory(store)) {
       this.endOfHistory = [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }];
+    }
     this.flush();
   }
 
@@ -376,8 +378,9 @@ export class ChainStore implements ArchiveStore {
   }
 
   private require<T>(record: T | undefined, description: string): T {
-    if (record === undefined)
+    if (record === undefined) {
       throw new NodeError("STORE_CORRUPT", { at: this.path, detail: `${description} is missing` });
+    }
     return record;
   }
 }
@@ -407,22 +410,25 @@ async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelSto
 function openChainState(store: BufferedStore, start: ChainGenesis, options: OpenOptions): StateStore {
   const { path } = store;
   const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
-  if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest))
+  if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest)) {
     throw new NodeError("GENESIS_MISMATCH", {
       at: path,
       detail: `the database belongs to chain ${origin.name}`,
     });
+  }
   const state = openOrCreateState(store, start, options);
   const { height, root } = state.head;
   const [entry] = start.writes;
-  if (height === 0 && entry !== undefined && store.get(entry.key) === undefined)
+  if (height === 0 && entry !== undefined && store.get(entry.key) === undefined) {
     throw new NodeError("GENESIS_STATE_MISSING", { at: path });
+  }
   const finality = readRecord(store, tables.finalities, height);
-  if (finality !== undefined && !equalBytes(finality.stateRoot, root))
+  if (finality !== undefined && !equalBytes(finality.stateRoot, root)) {
     throw new NodeError("STORE_CORRUPT", {
       at: path,
       detail: `height ${height} is final with a different state root`,
     });
+  }
   return state;
 }
 

@@ -93,9 +93,7 @@ export interface ExecutorInfo {
 
 /** The thread's first messages, sent before any RPC. Only `treeProgress` is followed by another. */
 export type Startup =
-  | ExecutorInfo
-  | { readonly error: SerializedError }
-  | { readonly treeProgress: Parameters<BuildListener> };
+  ExecutorInfo | { readonly error: SerializedError } | { readonly treeProgress: Parameters<BuildListener> };
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
 /**
@@ -109,7 +107,8 @@ const FLUSH_POLL_MS = 4;
 /** After a step, the scrubber rests for this many times the step's duration. */
 const SCRUB_REST_FACTOR = 99;
 /** The scrubber first lets a restarted node catch up, and later pauses between passes. */
-const [SCRUB_DELAY_MS, SCRUB_PAUSE_MS] = [60_000, 600_000];
+const SCRUB_DELAY_MS = 60_000;
+const SCRUB_PAUSE_MS = 600_000;
 const PROGRESS_INTERVAL_MS = 5_000;
 
 const port = workerPort();
@@ -169,7 +168,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
       const stateRoot = this.executor.speculate(block, bodies);
       if (stateRoot === undefined) return;
       // Copied because a digest can be a view of a larger buffer, all of which would be cloned.
-      const [blockHash, root] = [toDigest(block.blockHash.slice()), toDigest(stateRoot.slice())];
+      const blockHash = toDigest(block.blockHash.slice());
+      const root = toDigest(stateRoot.slice());
       this.rpc.notify("speculated", [{ height: block.height, blockHash, stateRoot: root }]);
     });
   }
@@ -229,8 +229,9 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.updateChain(() => {
       const elapsed = startStopwatch();
       const pauseMs = step();
-      if (pauseMs !== undefined)
+      if (pauseMs !== undefined) {
         setTimeout(() => this.repeat(restMs, step), restMs(elapsed()) + pauseMs).unref();
+      }
     });
   }
 
@@ -244,8 +245,9 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   private pollFlush(): void {
     clearTimeout(this.pollTimer);
-    if (this.attempt(() => this.executor.store.pollFlush())?.result === true)
+    if (this.attempt(() => this.executor.store.pollFlush())?.result === true) {
       this.pollTimer = setTimeout(() => this.pollFlush(), FLUSH_POLL_MS);
+    }
   }
 
   readArchive(request: ArchiveRequest, peer?: PeerKey) {
@@ -340,7 +342,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   private reportExecuted({ outcome, admissionChanges, writeMs }: BlockResult): void {
-    const [bytes, changedKeys] = [encode(outcomeRecord, outcome), packList(admissionChanges)];
+    const bytes = encode(outcomeRecord, outcome);
+    const changedKeys = packList(admissionChanges);
     this.rpc.notify("executed", [bytes, changedKeys, writeMs], buffersOf([bytes, changedKeys]));
   }
 

@@ -162,7 +162,8 @@ export class LaneHistory {
    */
   timestamps(txid: Txid, around: Height): readonly LaneTimestamp[] {
     const byLane = new Map<string, LaneTimestamp>();
-    let [lanes, bytes] = [Number.POSITIVE_INFINITY, 0];
+    let lanes = Number.POSITIVE_INFINITY;
+    let bytes = 0;
     for (const height of heightsAround(around)) {
       if (byLane.size >= lanes || bytes >= SEARCH_BYTES_MAX) break;
       const extent = this.segments.locate(height);
@@ -172,8 +173,9 @@ export class LaneHistory {
         if (lanes === Number.POSITIVE_INFINITY) lanes = this.header(extent).cut.tips.length;
         for (const found of this.timestampsIn(extent, txid)) {
           const known = byLane.get(bytesToKey(found.lane));
-          if (known === undefined || found.timestamp < known.timestamp)
+          if (known === undefined || found.timestamp < known.timestamp) {
             byLane.set(bytesToKey(found.lane), found);
+          }
         }
       });
     }

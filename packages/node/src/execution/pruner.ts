@@ -47,8 +47,9 @@ export class Pruner {
   /** Y-1: declares that no restart will need the heights below this one. */
   allowPruning(below: Height): void {
     const { retention, laneHeights = Number.POSITIVE_INFINITY } = this.options;
-    if (retention !== undefined)
+    if (retention !== undefined) {
       this.blocksEnd = unlessDamaged(() => this.firstRetained(below, retention)) ?? 0;
+    }
     this.lanesEnd = Math.max(this.blocksEnd, Math.min(below, this.store.height - laneHeights));
   }
 
@@ -67,8 +68,9 @@ export class Pruner {
   private removeOldest(): Height {
     const { store } = this;
     // Lanes go first, because they refer to the certificates that are deleted with the blocks.
-    for (let i = 0; i < LANE_HEIGHTS_PER_STEP && this.hasLanesBelow(this.lanesEnd); i++)
+    for (let i = 0; i < LANE_HEIGHTS_PER_STEP && this.hasLanesBelow(this.lanesEnd); i++) {
       store.removeFirstLanes();
+    }
     if (store.first < this.blocksEnd && !this.hasLanesBelow(store.first + 1)) store.removeFirst();
     return store.first;
   }

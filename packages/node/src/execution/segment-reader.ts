@@ -83,7 +83,8 @@ export class SegmentReader {
 
   /** Reads one record and verifies its checksum. An empty record takes no space in the file. */
   read(extent: Extent, record: number): SegmentRecord {
-    const [start, end] = [extent.offsetOf(record), extent.offsetOf(record + 1)];
+    const start = extent.offsetOf(record);
+    const end = extent.offsetOf(record + 1);
     if (start === end) return [];
     countRead(end - start);
     const frame = this.readBytes(extent.segment, start, end - start);
@@ -101,8 +102,9 @@ export class SegmentReader {
   failure({ height, segment }: Extent, record: number): NodeError {
     const { log, source } = this;
     // N-49: the height may have been pruned during the read.
-    if (this.locate(height) === undefined)
+    if (this.locate(height) === undefined) {
       return new NodeError("BLOCKS_PRUNED", { at: source.path, detail: `height ${height}` });
+    }
     const detail = `record ${record} of height ${height} is missing or fails its checksum`;
     return new NodeError("STORE_CORRUPT", { at: segmentPath(source.path, log, segment), detail });
   }

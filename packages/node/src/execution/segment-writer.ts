@@ -75,8 +75,9 @@ export class SegmentWriter implements ReferencedFiles {
     const stored = readRecord(database, tables.logBounds, log);
     const [indexed] = stored === undefined ? database.entries(LOG_INDEXES[log].number) : [];
     // Starting an empty log would delete the files that the index points into.
-    if (indexed !== undefined)
+    if (indexed !== undefined) {
       throw new NodeError("STORE_CORRUPT", { at: database.path, detail: `the bounds of ${log} are missing` });
+    }
     this.bounds = { oldest: 0, newest: 0, end: 0, highest: Height.min, ...stored };
     this.oldestFile = this.bounds.oldest;
   }
@@ -89,8 +90,9 @@ export class SegmentWriter implements ReferencedFiles {
     try {
       disk.createDirectory(join(path, log));
       if (sync) await disk.syncDirectory(path);
-      for (const segment of listSegments(disk, path, log))
+      for (const segment of listSegments(disk, path, log)) {
         if (segment < oldest || segment > newest) await disk.remove(segmentPath(path, log, segment));
+      }
     } catch (cause) {
       throw new NodeError("STORE_IO", { at: join(path, log), cause });
     }

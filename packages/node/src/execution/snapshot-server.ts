@@ -69,10 +69,11 @@ export class SnapshotServer {
     const checkpoint = this.checkpoints.findLast((it) => it.height <= height);
     const until = performance.now() + LEASE_MS;
     if (checkpoint !== undefined) checkpoint.blocksLeasedUntil = until;
-    if (request.kind === "lease" && !request.includesState)
+    if (request.kind === "lease" && !request.includesState) {
       return checkpoint !== undefined || firstLanes <= height + 1
         ? { kind: "leased", latest }
         : { kind: "unknown" };
+    }
     if (checkpoint?.height !== height || checkpoint.snapshot === undefined) return { kind: "unknown" };
     checkpoint.stateLeasedUntil = until;
     if (request.kind === "lease") return { kind: "leased", latest };
@@ -101,8 +102,9 @@ export class SnapshotServer {
       if (!isOverLimit && now < it.stateLeasedUntil) continue;
       it.snapshot?.release();
       it.snapshot = undefined;
-      if (it === this.checkpoints[0] && (isOverLimit || now >= it.blocksLeasedUntil))
+      if (it === this.checkpoints[0] && (isOverLimit || now >= it.blocksLeasedUntil)) {
         this.checkpoints.shift();
+      }
     }
     const hasLeases = this.checkpoints.length > SNAPSHOTS_RETAINED;
     this.spareBytesMax = Math.max(spareBytes, hasLeases ? this.spareBytesMax : 0);

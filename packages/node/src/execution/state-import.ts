@@ -36,7 +36,8 @@ const TREE_CACHE_BYTES = 8 * 1024 * 1024;
 const FLUSH_BYTES = 8 * 1024 * 1024;
 
 /** Directory suffixes of an import in progress and of a complete one. */
-const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
+const IN_PROGRESS = ".import";
+const COMPLETE = ".next";
 
 interface ImportTarget {
   /** The directory of the chain database. */

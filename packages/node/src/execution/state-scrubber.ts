@@ -28,7 +28,7 @@ export function* scrubState(
 function* checkLeaves({ commitment, store }: StateStore): Generator<undefined> {
   const start = randomBytes(DIGEST_BYTES);
   let from: Uint8Array = start;
-  for (let wraps = 0; wraps === 0 || (wraps === 1 && compareBytes(from, start) < 0); ) {
+  for (let wraps = 0; wraps === 0 || (wraps === 1 && compareBytes(from, start) < 0);) {
     const { leaves, next } = commitment.tree.subtreeAt(from, STEP_ENTRIES);
     commitment.entriesOf(leaves, store);
     if (next === undefined) wraps++;

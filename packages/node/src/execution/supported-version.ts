@@ -84,8 +84,9 @@ export function upgradeObstacle(
   state: StateView,
   upgrade: Upgrade,
 ): string | undefined {
-  if (upgrade.kind === "module")
+  if (upgrade.kind === "module") {
     return customModules ? customModules.obstacleTo(upgrade.module) : "this binary runs no custom modules";
+  }
 
   const supported = supportedVersion();
   if (upgrade.version > supported) return `this installation supports up to version ${supported}`;

@@ -16,7 +16,11 @@ export interface TransactionLocation {
 const NUMBER_BYTES = 2;
 const KEY_BYTES = NUMBER_BYTES + DIGEST_BYTES;
 /** The offsets of a value's fields. The layout is fixed, because a schema would encode them more slowly. */
-const [HEIGHT, INDEX, RECEIPT, TIME, VALUE_BYTES] = [0, 8, 12, 16, 24];
+const HEIGHT = 0;
+const INDEX = 8;
+const RECEIPT = 12;
+const TIME = 16;
+const VALUE_BYTES = 24;
 
 function writeKey(bytes: Uint8Array, at: number, txid: Txid): Uint8Array {
   bytes[at] = LOCATIONS_TABLE >> 8;
@@ -57,11 +61,12 @@ export function readLocation(source: RecordSource, txid: Txid): TransactionLocat
   if (value === undefined) return undefined;
   const fields = new DataView(value.buffer, value.byteOffset, value.length);
   const height = value.length === VALUE_BYTES ? fields.getFloat64(HEIGHT) : Number.NaN;
-  if (!Height.is(height))
+  if (!Height.is(height)) {
     throw new NodeError("STORE_CORRUPT", {
       at: source.path,
       detail: "a transaction's index entry is invalid",
     });
+  }
   const time = Nanos.of(fields.getBigUint64(TIME));
   return { height, index: fields.getUint32(INDEX), receipt: fields.getUint32(RECEIPT), time };
 }

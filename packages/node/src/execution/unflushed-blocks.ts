@@ -18,7 +18,7 @@ export function readUnflushedBlocks(database: DurableStore, disk: Disk): readonl
   let at = 0;
   for (let height = Height.of((headOf(database)?.height ?? 0) + 1); ; height = Height.of(height + 1)) {
     const records: SegmentRecord[] = [];
-    for (let misses = 0; misses <= EMPTY_RECORDS_MAX; ) {
+    for (let misses = 0; misses <= EMPTY_RECORDS_MAX;) {
       const payload = readFrame(tail, at, checksumSeed(height, records.length));
       records.push((payload && unpackList(payload)) ?? []);
       misses = payload === undefined ? misses + 1 : 0;

@@ -130,8 +130,9 @@ export class BlockGossip {
       return body === undefined ? [] : [{ time, body }];
     });
     // A height that is delivered again after a restart may have no bodies.
-    if (transactions.length === ordered.length)
+    if (transactions.length === ordered.length) {
       this.unpublished.set(height, { parentBlockHash, transactions });
+    }
   }
 
   /** Publishes a final block that did not arrive by gossip. */

@@ -179,7 +179,7 @@ export class Outbox {
     const frames = file.read(0, file.size());
     file.close();
     const entries: Entry[] = [];
-    for (let at = 0; at < frames.length; ) {
+    for (let at = 0; at < frames.length;) {
       const payload = readFrame(frames, at, at);
       const entry = payload && decode(entrySchema, payload);
       if (payload === undefined || entry === undefined || isRejection(entry)) {

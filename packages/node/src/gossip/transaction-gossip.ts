@@ -51,8 +51,9 @@ export class TransactionGossip {
 
   publish(all: readonly Uint8Array[]): void {
     const { network, now } = this.options;
-    for (const transactions of splitIntoBundles(all))
+    for (const transactions of splitIntoBundles(all)) {
       network.publish("transactions", encode(gossipedTransactions, { sentAt: now(), transactions }));
+    }
   }
 
   /** Gossipsub forwards a message whole or not at all, so every transaction in it must pass. */

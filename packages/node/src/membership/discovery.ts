@@ -51,8 +51,9 @@ export class Discovery {
       this.chosen.delete(oldest);
       this.cutOffRounds = 0;
     }
-    while (this.chosen.size < target && unused.length > 0)
+    while (this.chosen.size < target && unused.length > 0) {
       for (const name of unused.splice(random(unused.length), 1)) this.chosen.set(name, 0);
+    }
     return [...this.chosen.keys()].flatMap((name) => candidates.get(name) ?? []);
   }
 }

@@ -139,11 +139,12 @@ export class LivenessMonitor {
     if (validator === undefined) return;
     validator.activeAt = this.ticks;
     if (message.kind === "ping") validator.reported = message.height;
-    if (message.kind === "final")
+    if (message.kind === "final") {
       validator.voted = Math.max(
         validator.voted,
         Math.min(message.height, this.finalHeight + HEIGHTS_AHEAD_MAX),
       );
+    }
   }
 
   final(height: number): void {

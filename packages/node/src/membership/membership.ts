@@ -241,7 +241,7 @@ export class Membership {
   private async followChanges(peer: PeerKey): Promise<void> {
     const fetch = (from: Epoch) =>
       this.options.transport.request(peer, CHANGES_REQUEST, encode(Epoch.schema, from), CHANGES_TIMEOUT_MS);
-    for (let failures = 0; failures < CHANGES_FAILURES_MAX; ) {
+    for (let failures = 0; failures < CHANGES_FAILURES_MAX;) {
       const hasMore = await this.missed.follow(fetch, peer).catch(() => undefined);
       if (hasMore === false) return this.witnesses.changesReceived(peer);
       if (hasMore === undefined) failures++;
@@ -323,10 +323,12 @@ export class Membership {
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve(body));
         if (name === RESULTS_REQUEST) return this.serveResults(from, body);
-        if (name === LANE_REQUEST)
+        if (name === LANE_REQUEST) {
           return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
-        if (this.options.transport.isSource(from))
+        }
+        if (this.options.transport.isSource(from)) {
           return Promise.reject(new Error("no vote has admitted the peer"));
+        }
         return handlers.request(from, name, body);
       },
       peerUp: (key) => {

@@ -100,8 +100,9 @@ export class MissedChanges {
     const { epoch, validators } = this.options.trusted();
     for (const [name, sets] of this.histories) {
       const reached = sets.findLast((it) => it.epoch <= epoch);
-      if (reached === sets.at(-1) || !isSameSet(reached?.validators ?? [], validators))
+      if (reached === sets.at(-1) || !isSameSet(reached?.validators ?? [], validators)) {
         this.histories.delete(name);
+      }
     }
     if (this.histories.size < this.ranked.length) this.rank();
   }
@@ -113,8 +114,9 @@ export class MissedChanges {
   /** A witness supports every history that contains its own last set. */
   private rank(): void {
     const { histories, witnesses } = this;
-    for (const name of histories.keys())
+    for (const name of histories.keys()) {
       if (name !== SHARED && !witnesses.includes(name)) histories.delete(name);
+    }
     const ends = witnesses.flatMap((it) => histories.get(it)?.at(-1) ?? []);
     const supportOf = (sets: readonly EpochSet[]) =>
       ends.filter((end) =>

@@ -137,8 +137,9 @@ export class PeerDirectory {
   /** Stores the requester's record, and returns the records that the requester lacks. */
   serve(body: Uint8Array): Uint8Array | Rejection<"DIRECTORY"> {
     const request = decode(directoryRequest, body);
-    if (isRejection(request) || (request.own !== undefined && !this.store(request.own)))
+    if (isRejection(request) || (request.own !== undefined && !this.store(request.own))) {
       return reject("DIRECTORY");
+    }
     const known = new Map(request.known.map(({ key, number }) => [bytesToKey(key), number]));
     const own = this.ownRecord();
     const all = [...(own === undefined ? [] : [own]), ...this.records.values()];

@@ -116,8 +116,9 @@ export class PeerSet {
     this.members = current;
     this.followers = followers;
     // N-494: during a grace period, a removed member could fetch the channel's later blocks and files.
-    if (!this.isChannel)
+    if (!this.isChannel) {
       for (const [name, key] of before) if (!current.has(name)) this.startGracePeriod(name, key);
+    }
     this.options.onFollowersChange();
     this.admit();
     if (this.isMember !== wasMember) this.options.onMembershipChange(this.isMember);

@@ -21,8 +21,9 @@ export class ReplacementKeys {
 
   /** The permission ends with the replaced key's membership, so a removed member cannot keep a follower. */
   isAllowed(key: Uint8Array): boolean {
-    for (const [member, allowed] of this.byMember)
+    for (const [member, allowed] of this.byMember) {
       if (equalBytes(allowed, key) && this.members().some((it) => bytesToKey(it) === member)) return true;
+    }
     return false;
   }
 }

@@ -85,8 +85,9 @@ export class SigningCheck {
         .catch(() => undefined);
       if (this.isDone) return;
       const number = response === undefined ? undefined : decode(laneNumber, response);
-      if (number !== undefined && !isRejection(number) && this.isValidator(peer))
+      if (number !== undefined && !isRejection(number) && this.isValidator(peer)) {
         this.reported.set(bytesToKey(peer), number);
+      }
       this.evaluate();
       await setTimeout(RETRY_DELAY_MS, undefined, { ref: false });
     }

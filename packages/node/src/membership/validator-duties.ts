@@ -180,8 +180,9 @@ export class ValidatorDuties {
     }
     if (now < pending.dueAt) return;
     pending.dueAt = now + RESUBMIT_AFTER;
-    for (const op of operationsOf(evidence))
+    for (const op of operationsOf(evidence)) {
       this.submitOperation("submitted evidence against a validator", op);
+    }
   }
 
   private submitOperation(message: string, op: ChainOp): void {

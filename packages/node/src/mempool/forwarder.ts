@@ -157,7 +157,8 @@ export class Forwarder {
   }
 
   private takeBatch(): readonly QueuedBundle[] {
-    let [bytes, count] = [0, 0];
+    let bytes = 0;
+    let count = 0;
     const end = this.queue.findIndex((it, i) => {
       bytes += it.bytes;
       count += it.transactions.length;
@@ -179,7 +180,8 @@ export class Forwarder {
   private async collectResults(
     transactions: readonly Uint8Array[],
   ): Promise<readonly (SubmitResult | undefined)[]> {
-    const [connected, f] = [this.options.validators(), this.options.f()];
+    const connected = this.options.validators();
+    const f = this.options.f();
     if (connected.length === 0) return [];
     const start = this.turn++ % connected.length;
     const validators = [...connected.slice(start), ...connected.slice(0, start)];

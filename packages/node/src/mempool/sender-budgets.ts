@@ -111,8 +111,9 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
   charge(body: Uint8Array, source: "client" | "peer"): Charge | Denial {
     // Anyone can resend another sender's expired transactions, so they must be neither stored nor charged.
     const validUntil = must(validUntilOf(body), "the validity of a verified transaction");
-    if (!mayBeSighted(validUntil, this.options.now(), this.options.params, WIDELY_CARRIED))
+    if (!mayBeSighted(validUntil, this.options.now(), this.options.params, WIDELY_CARRIED)) {
       return OUTSIDE_WINDOW;
+    }
     const now = this.options.elapsed();
     const costs = this.costsOf(body, source === "client" ? CLIENT_LEVEL_MAX : LEVEL_MAX, now);
     if ("status" in costs) return costs;

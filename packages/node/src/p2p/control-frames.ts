@@ -53,7 +53,8 @@ export function wasFlooded(connection: Connection): boolean {
 /** Also counts the resets that this node sends, because a peer can open streams that the node must refuse. */
 export function limitControlFrames(muxer: object, connection: MessageStream): void {
   if (!isFramingMuxer(muxer)) return;
-  const [handleFrame, sendFrame] = [muxer.handleFrame.bind(muxer), muxer.sendFrame.bind(muxer)];
+  const handleFrame = muxer.handleFrame.bind(muxer);
+  const sendFrame = muxer.sendFrame.bind(muxer);
   let count = 0;
   const timer = setInterval(() => {
     count = 0;

@@ -52,8 +52,9 @@ export class DialBackServer {
     const known = this.recent.get(name);
     if (known !== undefined) return known;
     const addresses = this.prober.addressesOf(from).slice(0, ADDRESSES_MAX);
-    if (addresses.length === 0)
+    if (addresses.length === 0) {
       return Promise.resolve(encode(dialBackResult, { addresses, isReached: false }));
+    }
     // Every failure takes the same time, so a closed, a filtered and another server's port look alike.
     const deadline = this.sleep(DEFAULT_LIMITS.dialMs).then(() => false);
     const dials = Promise.any(addresses.map((it) => this.prober.probe(from, it))).then(

@@ -140,8 +140,9 @@ export class GossipRouter implements GossipNetwork {
     const components = { privateKey, peerId, peerStore, connectionManager, logger };
     this.pubsub = gossipsub(SETTINGS)({ ...components, registrar: this.restrict(registrar) });
     this.pubsub.protocols = [multicodec];
-    for (const topic of TOPICS)
+    for (const topic of TOPICS) {
       this.pubsub.topicValidators.set(topicName(topic), (id, message) => this.validate(id, topic, message));
+    }
     this.rateLimiter = new PeerRateLimiter({
       now: () => performance.now(),
       pause: (key) => this.setRateLimited(key, true),

@@ -136,16 +136,18 @@ export class Handshaker {
       const result = signer.verifyHello(remoteHello, connection.remotePeer.toString(), () => true);
       if (isRejection(result)) return this.reject(connection, consensus, result.code);
       if (result.kind === "rejected") return this.close(connection, result.code, "them", peer.key);
-      if (!equalBytes(result.hello.key, peer.key))
+      if (!equalBytes(result.hello.key, peer.key)) {
         return await this.onWrongKey(connection, peer.key, result.hello.key, signal);
+      }
       const wireVersion = highestCommonVersion(signer.versions, result.hello.versions);
       if (wireVersion === undefined) return this.onWrongVersion(connection, result.hello);
       const localProof = signer.createProof(remoteHello, localHello);
       const [content, proof] = await this.exchange(connection, "content", localProof, signal);
       const rejection = signer.verifyProof(proof, { key: peer.key, remoteHello, localHello });
       if (rejection !== undefined) return this.reject(connection, content, rejection.code);
-      if (peer.outboundHandshake !== connection)
+      if (peer.outboundHandshake !== connection) {
         throw new ConnectionAborted("superseded by another connection");
+      }
       this.host.connected(peer, {
         connection,
         hello: result.hello,
@@ -227,11 +229,13 @@ export class Handshaker {
     }
     const peer = this.host.peerOf(hello.key);
     if (!this.mayConnect(peer, hello)) return this.reject(connection, consensus, "DUPLICATE");
-    if (peer.outboundHandshake !== undefined)
+    if (peer.outboundHandshake !== undefined) {
       abortConnection(peer.outboundHandshake, "superseded by another connection");
+    }
     peer.outboundHandshake = undefined;
-    if (peer.inboundHandshake !== undefined)
+    if (peer.inboundHandshake !== undefined) {
       abortConnection(peer.inboundHandshake, "superseded by a newer connection");
+    }
     peer.inboundHandshake = connection;
     const localHello = signer.createHello(id);
     this.inbound.set(connection, { peer, hello, wireVersion, remoteHello, localHello, consensus });
@@ -252,8 +256,9 @@ export class Handshaker {
     }
     const rejection = this.host.signer.verifyProof(proof, { key: hello.key, remoteHello, localHello });
     if (rejection !== undefined) return this.reject(connection, content, rejection.code);
-    if (peer.inboundHandshake !== connection)
+    if (peer.inboundHandshake !== connection) {
       throw new ConnectionAborted("this connection has no handshake in progress");
+    }
     peer.inboundHandshake = undefined;
     content.write(this.host.signer.createProof(remoteHello, localHello));
     this.host.connected(peer, { connection, hello, wireVersion, streams: { consensus, content } });
@@ -298,8 +303,9 @@ export class Handshaker {
     by: ConnectionRejection["by"],
     key: PeerKey,
   ): Promise<void> {
-    if (code !== "DUPLICATE")
+    if (code !== "DUPLICATE") {
       this.host.rejected({ code, by, address: connection.remoteAddr.toString(), key });
+    }
     await closeGracefully(connection);
   }
 }
@@ -472,8 +478,9 @@ export class HandshakeSigner {
     const { chainId, hasher, verifier, signer, nodeId } = this.options;
     const decoded = decode(handshakeMessage, bytes);
     if (isRejection(decoded)) return reject("HELLO_MALFORMED");
-    if (decoded.kind === "rejection")
+    if (decoded.kind === "rejection") {
       return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "UNKNOWN_REASON" };
+    }
     if (decoded.kind !== "hello") return reject("HELLO_MALFORMED");
     const { hello } = decoded;
     if (hello.chainId !== chainId) return reject("WRONG_CHAIN");

@@ -16,10 +16,13 @@ export function closeWhenStuck(connection: MessageStream): void {
   let silentIntervals = 0;
   let blockedIntervals = 0;
   const timer = setInterval(() => {
-    if (connection.status !== "open") clearInterval(timer);
-    else if (silentIntervals++ >= SILENT_INTERVALS_MAX) connection.abort(new Error("the peer is silent"));
-    else if (connection.writableNeedsDrain && blockedIntervals++ >= BLOCKED_INTERVALS_MAX)
+    if (connection.status !== "open") {
+      clearInterval(timer);
+    } else if (silentIntervals++ >= SILENT_INTERVALS_MAX) {
+      connection.abort(new Error("the peer is silent"));
+    } else if (connection.writableNeedsDrain && blockedIntervals++ >= BLOCKED_INTERVALS_MAX) {
       connection.abort(new Error("the peer does not read"));
+    }
   }, KEEP_ALIVE_MS).unref();
   connection.addEventListener("message", () => {
     silentIntervals = 0;

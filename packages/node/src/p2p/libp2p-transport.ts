@@ -158,8 +158,9 @@ export class Libp2pTransport implements Transport {
     const expected = this.byKey.get(bytesToKey(key))?.link?.session.connection.remotePeer;
     const connection = await this.dial(address);
     void closeGracefully(connection);
-    if (expected?.equals(connection.remotePeer) !== true)
+    if (expected?.equals(connection.remotePeer) !== true) {
       throw new NodeError("PEER_UNAVAILABLE", { at: address });
+    }
   }
 
   /** The connections that have completed the handshake. */
@@ -334,8 +335,9 @@ export class Libp2pTransport implements Transport {
 
   /** N-65: no state is kept for a disconnected follower. */
   private forgetFollower(peer: Peer): void {
-    if (peer.isFollower && peer.link === undefined && peer.inboundHandshake === undefined)
+    if (peer.isFollower && peer.link === undefined && peer.inboundHandshake === undefined) {
       this.byKey.delete(bytesToKey(peer.key));
+    }
   }
 
   private async listenToStreams(node: Libp2p, handshaker: Handshaker, requests: Requests): Promise<void> {
@@ -352,8 +354,9 @@ export class Libp2pTransport implements Transport {
     await node.handle(protocolOf("content"), abortOnError(handshaker.onContent), streamLimits);
     const streamsMax = 2 * this.limits.requestsMax;
     const requestLimits = { maxInboundStreams: streamsMax, maxOutboundStreams: streamsMax };
-    for (const name of this.options.requests)
+    for (const name of this.options.requests) {
       await node.handle(requestProtocolOf(name), requests.serve.bind(requests, name), requestLimits);
+    }
   }
 
   private async connect(peer: Peer): Promise<boolean> {
@@ -462,8 +465,9 @@ export class Libp2pTransport implements Transport {
     stream.attach(
       {
         frame: (bytes) => {
-          if (peer.link === link)
+          if (peer.link === link) {
             this.handlers?.frame(peer.key, streamName, link.wire.upgrade(streamName, bytes));
+          }
         },
         failed: (code) => {
           this.reportRejection(connection, code, peer.key);
@@ -494,8 +498,9 @@ export class Libp2pTransport implements Transport {
   }
 
   private disconnect(peer: Peer): void {
-    for (const connection of [peer.outboundHandshake, peer.inboundHandshake])
+    for (const connection of [peer.outboundHandshake, peer.inboundHandshake]) {
       if (connection !== undefined) abortConnection(connection, "the peer is no longer admitted");
+    }
     if (peer.link === undefined) return;
     this.closeLink(peer, peer.link);
     queueMicrotask(() => {

@@ -129,7 +129,8 @@ export class PeerManager {
 
   get report(): PeerReport {
     const peers = this.options.transport.peers.map((it) => {
-      const [name, host] = [bytesToHex(it.key), sourceOf(hostOf(it.address))];
+      const name = bytesToHex(it.key);
+      const host = sourceOf(hostOf(it.address));
       const hostScore = this.isScoredByKey(it.key) ? 0 : this.scores.scoreOf(host);
       return { ...it, score: Math.max(this.scores.scoreOf(name), hostScore) };
     });

@@ -40,8 +40,9 @@ export class Requests {
     const { requestsMax, requestBytesMax, responseBytesMax } = this.limits;
     const at = link.session.connection.remoteAddr.toString();
     const request = link.wire.downgrade(`request:${name}`, body);
-    if (request === undefined || request.length > requestBytesMax)
+    if (request === undefined || request.length > requestBytesMax) {
       throw new NodeError("REQUEST_FAILED", { at });
+    }
     if (link.requestsOut >= requestsMax) throw new NodeError("REQUEST_BUSY", { at });
     link.requestsOut += 1;
     const signal = AbortSignal.timeout(timeoutMs);
@@ -97,8 +98,9 @@ export class Requests {
     try {
       const handle = () => this.handlers.request(from, name, link.wire.upgrade(`request:${name}`, body));
       const response = link.wire.downgrade(`response:${name}`, await budgets.charge(from, handle));
-      if (response === undefined || response.length > this.limits.responseBytesMax)
+      if (response === undefined || response.length > this.limits.responseBytesMax) {
         return Uint8Array.of(RESPONSE_STATUS.failed);
+      }
       return concatBytes(Uint8Array.of(RESPONSE_STATUS.ok), response);
     } catch {
       return Uint8Array.of(RESPONSE_STATUS.failed);

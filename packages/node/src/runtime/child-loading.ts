@@ -51,6 +51,7 @@ export function markLoaded(): void {
 export async function waitForChildOf(worker: Worker): Promise<void> {
   const flag = workerFlags.get(worker);
   const deadline = performance.now() + WAIT_MS_MAX;
-  while (flag !== undefined && Atomics.load(flag, 0) === LOADING && performance.now() < deadline)
+  while (flag !== undefined && Atomics.load(flag, 0) === LOADING && performance.now() < deadline) {
     await sleep(CHECK_MS);
+  }
 }

@@ -48,8 +48,9 @@ export function* walkDirectory(path: string): Iterable<Dirent> {
 }
 
 export function syncTree(directory: string): void {
-  for (const { parentPath, name } of withProgress("Syncing files", walkDirectory(directory)))
+  for (const { parentPath, name } of withProgress("Syncing files", walkDirectory(directory))) {
     syncPath(join(parentPath, name));
+  }
   syncPath(directory);
 }
 

@@ -26,7 +26,8 @@ function threadCpuMs(): number {
 
 /** On a busy host, wall time includes the work of other threads, and can be several times the CPU time. */
 export function startStopwatch(): () => Elapsed {
-  const [startedAt, cpuBefore] = [performance.now(), threadCpuMs()];
+  const startedAt = performance.now();
+  const cpuBefore = threadCpuMs();
   return () => {
     const wallMs = performance.now() - startedAt;
     return { wallMs, cpuMs: Math.min(wallMs, threadCpuMs() - cpuBefore) };
@@ -59,7 +60,8 @@ export class TimeBudgets {
 
   /** Charges the time until `work` returns, which excludes what it awaits. */
   charge<T>(peer: PeerKey, work: () => T): T {
-    const [name, startedAt] = [bytesToKey(peer), performance.now()];
+    const name = bytesToKey(peer);
+    const startedAt = performance.now();
     for (const [other, at] of this.paidAt) if (at < startedAt) this.paidAt.delete(other);
     const elapsed = startStopwatch();
     try {

@@ -8,6 +8,7 @@ export function waitForChange(words: Int32Array, value: number, timeoutMs: numbe
     let left = timeoutMs;
     left > 0 && Atomics.load(words, 0) === value;
     left = deadline - performance.now()
-  )
+  ) {
     Atomics.wait(words, 0, value, left);
+  }
 }

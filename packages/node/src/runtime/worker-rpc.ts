@@ -105,9 +105,7 @@ type Response =
   | { readonly kind: "error"; readonly id: number; readonly ms: number; readonly error: SerializedError };
 
 type Message<Api> =
-  | Request<Api>
-  | Response
-  | { readonly kind: "combined"; readonly messages: readonly Message<Api>[] };
+  Request<Api> | Response | { readonly kind: "combined"; readonly messages: readonly Message<Api>[] };
 
 type Post = (
   message: Request<Record<string, unknown>> | Response,
@@ -153,11 +151,12 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     this.postCombinedResult = combining(port, (flush) => process.nextTick(flush));
     this.options = options;
     port.on("message", (message) => this.receive(message, this.post));
-    if (port === parentPort)
+    if (port === parentPort) {
       setImmediate(() => {
         markLoaded();
         this.post(LOADED);
       });
+    }
   }
 
   /** `onServed` receives the time that the handler took, without the wait for the other thread. */
@@ -199,11 +198,15 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
   /** `post` sends the response if the message is a call. */
   private receive(message: Message<Local>, post: Post): void {
     if ("ms" in message) this.pending.get(message.id)?.onServed?.(message.ms);
-    if (message.kind === "combined")
+    if (message.kind === "combined") {
       for (const it of message.messages) this.receive(it, this.postCombinedResult);
-    else if (message.kind === "request") this.serve(message, post);
-    else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
-    else if (message.kind === "error") this.takePending(message.id)?.reject(deserializeError(message.error));
+    } else if (message.kind === "request") {
+      this.serve(message, post);
+    } else if (message.kind === "result") {
+      this.takePending(message.id)?.resolve(message.value);
+    } else if (message.kind === "error") {
+      this.takePending(message.id)?.reject(deserializeError(message.error));
+    }
   }
 
   private serve({ id, method, args }: Request<Local>, post: Post): void {
@@ -215,11 +218,13 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     const startedAt = performance.now();
     try {
       const result: unknown = Reflect.apply(handlers[method], handlers, args);
-      if (result instanceof Promise)
+      if (result instanceof Promise) {
         result
           .then((value) => this.respond(post, id, startedAt, value))
           .catch((error) => this.respondWithError(post, id, startedAt, error));
-      else this.respond(post, id, startedAt, result);
+      } else {
+        this.respond(post, id, startedAt, result);
+      }
     } catch (error) {
       this.respondWithError(post, id, startedAt, error);
     }

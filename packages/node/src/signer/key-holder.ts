@@ -77,11 +77,14 @@ function localKeyHolder(key: Signer): KeyHolder {
  */
 function signAgain(signer: Signer, chain: Chain, records: readonly WalEntry[]): void {
   for (const record of records) {
-    if (record.kind === "sent") signer.sign(messageDigest(chain, record.message));
+    if (record.kind === "sent") {
+      signer.sign(messageDigest(chain, record.message));
+    }
     // Copy the batch so that its cached digest is not used. The remote signer is sent the bytes that were
     // hashed last, so the batch must really be hashed here.
-    else if (record.kind === "batch" && equalBytes(record.batch.lane, signer.publicKey))
+    else if (record.kind === "batch" && equalBytes(record.batch.lane, signer.publicKey)) {
       signer.sign(batchDigest(chain, { ...record.batch }));
+    }
   }
 }
 

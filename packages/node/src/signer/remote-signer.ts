@@ -98,8 +98,9 @@ export class RemoteSigner implements Signer {
     for (let attempt = 1; ; attempt++) {
       const result = await RemoteSigner.connect(endpoint);
       if (result instanceof RemoteSigner) return result;
-      if (attempt >= (result === "BUSY" ? BUSY_ATTEMPTS : CONNECT_ATTEMPTS))
+      if (attempt >= (result === "BUSY" ? BUSY_ATTEMPTS : CONNECT_ATTEMPTS)) {
         throw unavailable(endpoint.at, result);
+      }
       await setTimeout(CONNECT_RETRY_MS);
     }
   }

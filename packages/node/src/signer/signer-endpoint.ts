@@ -31,7 +31,8 @@ interface SignerSettings {
 /** Parses HOST:PORT. An IPv6 address is in brackets. */
 export function parseHostAndPort(text: string): HostAndPort | undefined {
   const [, name, ipv6, digits] = /^(?:([\w.-]{1,255})|\[([\dA-Fa-f:.]{2,45})\]):(\d{1,5})$/.exec(text) ?? [];
-  const [host, port] = [name ?? ipv6, Number(digits)];
+  const host = name ?? ipv6;
+  const port = Number(digits);
   return host === undefined || port < 1 || port > PORT_MAX ? undefined : { host, port };
 }
 

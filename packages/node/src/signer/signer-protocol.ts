@@ -16,7 +16,8 @@ export const RESPONSE = { key: 0, signed: 1, refused: 2, persisted: 3, pong: 4, 
 
 /** N-1042: A connection uses the signer's lowest version until the node selects one. */
 export const SIGNER_VERSIONS: VersionRange = { min: 1, max: 1 };
-const [RANGE_BYTES, KEY_BYTES] = [2, 32];
+const RANGE_BYTES = 2;
+const KEY_BYTES = 32;
 
 export function keyFrame(publicKey: Uint8Array): Uint8Array {
   const { min, max } = SIGNER_VERSIONS;

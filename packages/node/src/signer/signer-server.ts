@@ -121,8 +121,9 @@ class SignerService {
     } catch (error) {
       if (!(error instanceof KeyFileError)) throw error;
       const { code, message, advice } = error;
-      if (message !== this.lastKeyError)
+      if (message !== this.lastKeyError) {
         this.options.log.error("cannot sign", { code, error: message, fix: advice });
+      }
       this.lastKeyError = message;
       return false;
     }
@@ -192,11 +193,13 @@ export async function runSigner(options: RunSignerOptions): Promise<void> {
   const stopping = new AbortController();
   const stopped = once(stopping.signal, "abort");
   options.onSignal(() => stopping.abort());
-  const [statePath, ownSocket] = [join(home, "signed"), resolve(home, "signer.sock")];
+  const statePath = join(home, "signed");
+  const ownSocket = resolve(home, "signer.sock");
   const isOwnSocketShared = socket !== undefined && resolve(socket) === ownSocket;
   let [service, tls, state]: [SignerService?, TlsListener?, SigningState?] = [];
   const onNode = (node: Socket): void => void (service === undefined ? node.destroy() : service.accept(node));
-  const [own, shared] = [createServer(onNode), createServer(onNode)];
+  const own = createServer(onNode);
+  const shared = createServer(onNode);
   const remote = createServer({ noDelay: true }, (it) => tls?.accept(it));
   try {
     // This socket is also the lock that stops a second signer from using the same signing state.

@@ -60,14 +60,21 @@ function serve(): void {
   const pings = setInterval(() => send(frameOf(REQUEST.ping)), PING_INTERVAL_MS);
   socket.once("close", () => clearInterval(pings));
   readFrames(socket, (frame) => {
-    const [kind, body] = [frame[0], frame.slice(1)];
-    if (kind === RESPONSE.key) selectVersion(body);
-    else if (kind === RESPONSE.signed) responses.respond(OUTCOME.signed, body);
-    else if (kind === RESPONSE.refused) responses.respond(OUTCOME.refused, body);
-    else if (kind === RESPONSE.persisted && frame.length === PERSIST_FRAME_BYTES)
+    const kind = frame[0];
+    const body = frame.slice(1);
+    if (kind === RESPONSE.key) {
+      selectVersion(body);
+    } else if (kind === RESPONSE.signed) {
+      responses.respond(OUTCOME.signed, body);
+    } else if (kind === RESPONSE.refused) {
+      responses.respond(OUTCOME.refused, body);
+    } else if (kind === RESPONSE.persisted && frame.length === PERSIST_FRAME_BYTES) {
       rpc.notify("persisted", [numberOf(body)]);
-    else if (kind === RESPONSE.rejected) disconnect(Buffer.from(body).toString("latin1"));
-    else if (kind !== RESPONSE.pong) disconnect("MALFORMED");
+    } else if (kind === RESPONSE.rejected) {
+      disconnect(Buffer.from(body).toString("latin1"));
+    } else if (kind !== RESPONSE.pong) {
+      disconnect("MALFORMED");
+    }
   });
 }
 

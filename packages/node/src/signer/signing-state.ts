@@ -74,14 +74,16 @@ function slotOf(type: string, epoch: number, fields: Uint8Array): SigningSlot | 
       return isRejection(body) ? undefined : { type, at: [body.height], view: undefined };
     }
     case "viewfinal": {
-      const [view, body] = [numberAt(fields, 0), decode(finalBody, fields.slice(NUMBER_BYTES))];
+      const view = numberAt(fields, 0);
+      const body = decode(finalBody, fields.slice(NUMBER_BYTES));
       if (view === undefined || isRejection(body)) return undefined;
       return { type, at: [body.height, epoch, view], view: { epoch, view } };
     }
     case "preprepare":
     case "prepare":
     case "commit": {
-      const [view, height] = [numberAt(fields, 0), numberAt(fields, NUMBER_BYTES)];
+      const view = numberAt(fields, 0);
+      const height = numberAt(fields, NUMBER_BYTES);
       const hasValidLength = fields.length === 2 * NUMBER_BYTES + DIGEST_BYTES;
       if (!hasValidLength || view === undefined || height === undefined) return undefined;
       return { type, at: [height, epoch, view], view: { epoch, view } };
@@ -168,8 +170,9 @@ export class SigningState {
 
   /** A missing file is an error unless `isNew` is set, because the key's signatures would be unknown. */
   static async open(path: string, isNew: boolean, slotsMax: number = SLOTS_MAX): Promise<SigningState> {
-    if (isNew === existsSync(path))
+    if (isNew === existsSync(path)) {
       throw new NodeError(isNew ? "SIGNING_STATE_EXISTS" : "SIGNING_STATE_MISSING", { at: path });
+    }
     if (isNew) writePrivateFile(path, "");
     const text = readCompleteLines(path);
     const state = new SigningState(path, await open(path, "a"), slotsMax);

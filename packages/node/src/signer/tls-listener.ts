@@ -69,8 +69,9 @@ export class TlsListener {
   private authenticate(socket: TLSSocket, address: string): boolean {
     const key = peerKeyOf(socket);
     if (key !== undefined && this.options.allowed.includes(key)) return true;
-    if (!this.second.hasLogged)
+    if (!this.second.hasLogged) {
       this.options.log.warn("rejected an unknown key", { address, key: key ?? "none" });
+    }
     this.second.hasLogged = true;
     rejectConnection(socket, "UNKNOWN_KEY");
     return false;

@@ -62,7 +62,8 @@ const NO_THRESHOLD: Threshold = { bytes: 0, inodes: 0 };
 
 async function measurePath(path: string): Promise<FileSystemStats | undefined> {
   try {
-    const [entry, stats] = [await stat(path), await statfs(path)];
+    const entry = await stat(path);
+    const stats = await statfs(path);
     // Standard output is usually a pipe or a terminal, and some virtual file systems have no size.
     const isOnDisk = (entry.isFile() || entry.isDirectory()) && stats.blocks > 0;
     return isOnDisk ? { ...stats, device: entry.dev } : undefined;
@@ -149,7 +150,8 @@ export class DiskMonitor {
   }
 
   private statusOf(volume: Volume, stats: StatsFs): DiskStatus {
-    const [free, growth] = [freeSpaceOf(stats), this.growth.get(volume.name)];
+    const free = freeSpaceOf(stats);
+    const growth = this.growth.get(volume.name);
     const threshold = volume.isEssential ? this.options.thresholds.pause : NO_THRESHOLD;
     return {
       ...volume,

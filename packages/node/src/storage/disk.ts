@@ -92,7 +92,7 @@ class LocalFile implements DiskFile {
   }
 
   readInto(bytes: Uint8Array, position: number, length: number): number {
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const count = readSync(this.descriptor, bytes, done, length - done, position + done);
       if (count === 0) return done;
       done += count;
@@ -101,8 +101,9 @@ class LocalFile implements DiskFile {
   }
 
   write(bytes: Uint8Array, position: number): void {
-    for (let done = 0; done < bytes.length; )
+    for (let done = 0; done < bytes.length;) {
       done += writeSync(this.descriptor, bytes, done, bytes.length - done, position + done);
+    }
     if (this.syncsEachWrite) fdatasyncSync(this.descriptor);
   }
 

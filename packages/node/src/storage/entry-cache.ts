@@ -134,8 +134,9 @@ export class EntryCache {
   /** The slot of the key's entry, if it is intact. */
   private find(key: Uint8Array, hash: number): number {
     const first = (hash & this.mask) * WAYS;
-    for (let slot = first; slot < first + WAYS; slot++)
+    for (let slot = first; slot < first + WAYS; slot++) {
       if (this.hashes[slot] === hash && this.isIntact(slot) && this.hasKey(slot, key)) return slot;
+    }
     return NOT_FOUND;
   }
 
@@ -165,8 +166,9 @@ export class EntryCache {
   private oldestSlot(hash: number): number {
     const first = (hash & this.mask) * WAYS;
     let oldest = first;
-    for (let slot = first + 1; slot < first + WAYS; slot++)
+    for (let slot = first + 1; slot < first + WAYS; slot++) {
       if ((this.starts[slot] ?? 0) < (this.starts[oldest] ?? 0)) oldest = slot;
+    }
     return oldest;
   }
 }

@@ -70,8 +70,9 @@ const REMOVED = 0xffff_ffff;
 export function pack(writes: readonly Write[], addsChecksums: boolean): Uint8Array<ArrayBuffer> {
   const extra = addsChecksums ? CHECKSUM_BYTES : 0;
   let size = 0;
-  for (const { key, value } of writes)
+  for (const { key, value } of writes) {
     size += HEADER_BYTES + key.length + (value === undefined ? 0 : value.length + extra);
+  }
   const packed = new Uint8Array(size);
   const header = new DataView(packed.buffer);
   let at = 0;
@@ -115,7 +116,8 @@ export function packedEnd(packed: DataView, at: number): number {
 
 /** Compares the keys of the packed writes that start at these offsets, in LevelDB's order. */
 export function comparePackedKeys(a: DataView, atA: number, b: DataView, atB: number): number {
-  const [lengthA, lengthB] = [a.getUint32(atA), b.getUint32(atB)];
+  const lengthA = a.getUint32(atA);
+  const lengthB = b.getUint32(atB);
   const end = HEADER_BYTES + Math.min(lengthA, lengthB);
   for (let i = HEADER_BYTES; i < end; i++) {
     const difference = a.getUint8(atA + i) - b.getUint8(atB + i);

@@ -175,7 +175,7 @@ export class LevelStore implements SnapshotStore {
 
   private *list(number: number, first: Uint8Array): Iterable<StoredEntry> {
     const before = number === NUMBER_MAX ? undefined : firstKeyOf(number + 1);
-    for (let from: Uint8Array | undefined = first; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = first; from !== undefined;) {
       const { entries, next }: ReturnType<LevelStore["page"]> = this.page(from, before);
       yield* entries;
       from = next;
@@ -202,11 +202,13 @@ export class LevelStore implements SnapshotStore {
 
   /** N-392: like `write`, but in the background, and only after the files and directories are synced. */
   startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
-    for (const { key } of batch)
+    for (const { key } of batch) {
       assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
+    }
     this.startPackedWrite(pack(batch, true), syncFirst);
-    if (this.cache !== undefined)
+    if (this.cache !== undefined) {
       for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
+    }
   }
 
   /** Like `startWrite`, for a batch that is packed with checksums. It does not update the cache of entries. */

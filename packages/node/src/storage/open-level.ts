@@ -79,15 +79,18 @@ async function databaseExists(path: string): Promise<boolean> {
 export function readMarker(db: Database): FormatMarker {
   const found = db.getSync(FORMAT_KEY);
   // The marker has no checksum of its own, and a damaged one must not start a migration.
-  if (found !== undefined && !equalBytes(found, CURRENT_MARKER))
+  if (found !== undefined && !equalBytes(found, CURRENT_MARKER)) {
     new RangeChecker(db.location).check(FORMAT_KEY, FORMAT_KEY);
+  }
   return decodeMarker(found, db.location);
 }
 
 async function checkFormat(db: Database, { path, acceptsAnyFormat }: OpenLevelOptions): Promise<void> {
-  if (db.getSync(FORMAT_KEY) === undefined && (await db.keys({ limit: 1 }).all()).length === 0)
+  if (db.getSync(FORMAT_KEY) === undefined && (await db.keys({ limit: 1 }).all()).length === 0) {
     await db.put(FORMAT_KEY, CURRENT_MARKER, { sync: true });
-  else if (acceptsAnyFormat !== true) requireFormat(readMarker(db), path);
+  } else if (acceptsAnyFormat !== true) {
+    requireFormat(readMarker(db), path);
+  }
 }
 
 /**

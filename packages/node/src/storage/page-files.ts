@@ -104,7 +104,8 @@ export class PageFiles implements PageStore {
     if (!this.numbers.has(number)) return undefined;
     const buffer = this.readBuffer;
     const isComplete = this.attempt(() => {
-      const [file, offset] = [this.file(number), address - number * FILE_RANGE];
+      const file = this.file(number);
+      const offset = address - number * FILE_RANGE;
       const length = file.readInto(buffer, offset, FIRST_READ_BYTES);
       const size = frameBytes(buffer, 0);
       return size <= length || (size <= BUFFER_BYTES && file.readInto(buffer, offset, size) === size);

@@ -130,10 +130,13 @@ export class Scrubber {
     try {
       const index = new TableIndex(table, fd);
       const end = Math.min(index.blockCount, this.nextBlock + BLOCKS_PER_TURN);
-      for (; this.nextBlock < end; this.nextBlock++)
-        for (const { key, value } of index.versions(fd, this.nextBlock))
-          if (value !== undefined && key.length >= FIRST_DATA_KEY.length)
+      for (; this.nextBlock < end; this.nextBlock++) {
+        for (const { key, value } of index.versions(fd, this.nextBlock)) {
+          if (value !== undefined && key.length >= FIRST_DATA_KEY.length) {
             checkedValue(key, value, table.path);
+          }
+        }
+      }
       return end === index.blockCount;
     } finally {
       closeSync(fd);

@@ -18,13 +18,19 @@ const BUCKETS = 1 << 15;
 const WORD_BYTES = 4;
 
 /** The first words of the memory. `ENDS` has one word per slot: the end of its committed entries. */
-const [GENERATION, SEED, ENDS] = [0, 1, 2];
+const GENERATION = 0;
+const SEED = 1;
+const ENDS = 2;
 const TABLES = ENDS + SLOTS;
 const ENTRIES = TABLES + SLOTS * BUCKETS;
 const SLOT_WORDS = SLOT_BYTES / WORD_BYTES;
 
 /** The first words of an entry. Its key and value follow. */
-const [PREVIOUS, HASH, KEY_LENGTH, VALUE_LENGTH, ENTRY_HEADER_WORDS] = [0, 1, 2, 3, 4];
+const PREVIOUS = 0;
+const HASH = 1;
+const KEY_LENGTH = 2;
+const VALUE_LENGTH = 3;
+const ENTRY_HEADER_WORDS = 4;
 /** The value length of a deletion. */
 const DELETED = -1;
 const NO_ENTRY = 0;
@@ -118,8 +124,9 @@ export class WriteBuffer {
       if (this.compareKey(entry, first) < 0 || this.compareKey(entry, last) > 0) continue;
       const start = (entry + ENTRY_HEADER_WORDS) * WORD_BYTES;
       const key = this.bytes.slice(start, start + this.word(entry + KEY_LENGTH));
-      if (this.findEntry(view, key, this.word(entry + HASH)) === entry)
+      if (this.findEntry(view, key, this.word(entry + HASH)) === entry) {
         writes.push({ key, value: this.valueOf(entry) });
+      }
     }
     return writes;
   }

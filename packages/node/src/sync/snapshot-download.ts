@@ -118,11 +118,13 @@ export class SnapshotDownload {
   private async importAll(taken: readonly Received[], importChunks: ChunkImporter) {
     const parts = taken.flatMap((received) => received.parts.map((part) => ({ ...received, part })));
     const { rejection, needs } = await importChunks(parts.map((it) => it.part));
-    for (const { part, depth } of parts.slice(0, rejection?.index))
+    for (const { part, depth } of parts.slice(0, rejection?.index)) {
       if (part.kind === "list") this.peers.progressed();
       else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
-    if (rejection !== undefined)
+    }
+    if (rejection !== undefined) {
       this.peers.exclude(must(parts[rejection.index], "the rejected part").from, rejection.code);
+    }
     return needs;
   }
 
@@ -160,7 +162,7 @@ export class SnapshotDownload {
     };
     if (lists.length > 0) want({ kind: "lists", height, of: lists });
     // Gaps do not count towards the limit at first, so that they do not displace downloads that have started.
-    for (let at = chunk, count = 0; at !== undefined && count < PREFETCH; ) {
+    for (let at = chunk, count = 0; at !== undefined && count < PREFETCH;) {
       const depth: number = want({ kind: "chunk", height, at }).received?.depth ?? this.expectedDepth;
       if (depth <= this.expectedDepth || this.transfers.size > 2 * PREFETCH) count++;
       at = chunkEnd(at, depth);

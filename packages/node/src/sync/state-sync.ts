@@ -53,8 +53,9 @@ export class StateSync {
   /** Undefined unless the node is syncing. */
   get progress(): string | undefined {
     if (this.snapshot?.isSorting) return `sorting the downloaded state at height ${this.snapshot.height}`;
-    if (this.snapshot !== undefined)
+    if (this.snapshot !== undefined) {
       return `downloaded ${(100 * this.share).toFixed(1)}% of the state at height ${this.snapshot.height}`;
+    }
     if (this.peers === undefined) return undefined;
     const height = this.options.finalHeight();
     const latest = Math.max(height, this.peers.reportedHeight ?? 0);

@@ -82,9 +82,11 @@ export class SyncPeers {
     this.connected = peers;
     // A node that is offline gains nothing by starting again.
     this.stalledTicks = peers.length === 0 ? 0 : this.stalledTicks + 1;
-    for (const peer of peers)
-      if (!peer.isRenewing && !peer.isExcluded)
+    for (const peer of peers) {
+      if (!peer.isRenewing && !peer.isExcluded) {
         void this.renew(peer, { kind: "lease", height, includesState });
+      }
+    }
   }
 
   exclude(peer: SyncPeer, code: string): void {

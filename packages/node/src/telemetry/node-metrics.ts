@@ -236,8 +236,9 @@ export class NodeMetrics {
     if (scheduled === undefined) return;
     const { upgrade, ready } = scheduled;
     if (upgrade.kind === "ledger") this.ledgerVersion.set({ stage: "scheduled" }, upgrade.version);
-    for (const { key } of votersOf(view))
+    for (const { key } of votersOf(view)) {
       this.upgradeReady.set(labelsOf(key), ready.some((it) => equalBytes(it, key)) ? 1 : 0);
+    }
   }
 
   updateGossip(peers: number, outboxSize: number): void {

@@ -124,8 +124,9 @@ export class StageTimes {
 
   announced(height: Height): void {
     const times = this.heights.get(height);
-    if (times?.executedAt !== undefined)
+    if (times?.executedAt !== undefined) {
       this.observe("announce", performance.now() - times.executedAt, times.samples);
+    }
     for (const tracked of this.heights.keys()) if (tracked <= height) this.heights.delete(tracked);
   }
 

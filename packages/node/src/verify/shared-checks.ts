@@ -45,7 +45,9 @@ interface SharedItems {
 
 const CLAIMED_INDEX = 0;
 const RESULTS_START = 1;
-const [UNKNOWN, VALID, INVALID] = [0, 1, 2];
+const UNKNOWN = 0;
+const VALID = 1;
+const INVALID = 2;
 
 class SharedChecks {
   readonly items: readonly SignedItem[];
@@ -129,8 +131,9 @@ export class SharedVerifier implements SignatureVerifier {
     const key = this.batches.length === 0 ? "" : bytesToKey(item.message);
     for (const { checks, indexes } of this.batches) {
       const index = indexes.get(key);
-      if (index === undefined || !isSame(item, must(checks.items[index], "the item at a recorded index")))
+      if (index === undefined || !isSame(item, must(checks.items[index], "the item at a recorded index"))) {
         continue;
+      }
       while (checks.result(index) === UNKNOWN && this.batches.some((it) => it.checks.checkNext()));
       const result = checks.result(index);
       if (result !== UNKNOWN) return result === VALID;

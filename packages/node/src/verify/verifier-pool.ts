@@ -75,8 +75,9 @@ export class VerifierPool {
     const size = Math.min(BATCH_MAX, Math.ceil(bodies.length / this.threads.length));
     if (size === bodies.length && size > 0) return await this.verifyBatch(bodies);
     const batches: Promise<readonly VerificationResult[]>[] = [];
-    for (let at = 0; at < bodies.length; at += size)
+    for (let at = 0; at < bodies.length; at += size) {
       batches.push(this.verifyBatch(bodies.slice(at, at + size)));
+    }
     return (await Promise.all(batches)).flat();
   }
 

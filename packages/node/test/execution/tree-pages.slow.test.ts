@@ -32,7 +32,7 @@ function executeTo(executor: BlockExecutor, height: number): BlockExecutor {
 }
 
 function scrubOnce(executor: BlockExecutor): void {
-  for (let isDone = false; !isDone; ) isDone = executor.scrub();
+  for (let isDone = false; !isDone;) isDone = executor.scrub();
 }
 
 test("L-23 a restart builds the tree only if its pages are missing, also after a flush during speculation", async () => {

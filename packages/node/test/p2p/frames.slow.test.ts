@@ -25,7 +25,7 @@ test("N-50 frames are reassembled however the byte stream is split", () => {
     const cut = prng.pick([1, 3, 50, 3_000, bytes.length]);
     const reader = new FrameReader();
     const received: Uint8Array[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = Math.min(bytes.length, at + prng.between(1, cut));
       reader.push(bytes.subarray(at, end));
       at = end;

@@ -26,7 +26,7 @@ function applyChanges(content: Uint8Array, changes: readonly FileChange[]): Uint
 
 function splitIntoSectors(bytes: Uint8Array, position: number): readonly FileChange[] {
   const changes: FileChange[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + SECTOR_BYTES - ((position + at) % SECTOR_BYTES);
     changes.push({ position: position + at, bytes: new Uint8Array(bytes.subarray(at, end)) });
     at = end;

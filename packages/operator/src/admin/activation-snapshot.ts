@@ -47,7 +47,7 @@ export interface ExportingNode {
 /** Resolves once the home has the snapshot of this program's version, or the signal is aborted. Never rejects. */
 export async function keepActivationSnapshot(node: ExportingNode, signal: AbortSignal): Promise<void> {
   let failedHeight = 0;
-  for (let waitMs = WAIT_MS.min; !signal.aborted; ) {
+  for (let waitMs = WAIT_MS.min; !signal.aborted;) {
     const height = node.checkpointHeight();
     try {
       const existing = findActivationSnapshot(node.paths);

@@ -128,8 +128,9 @@ export async function callRunningNode(home: string, request: object): Promise<un
   if (response === undefined) return undefined;
   if (isRecord(response) && "result" in response) return response["result"];
   const { code, at, detail } = isRecord(response) && isRecord(response["error"]) ? response["error"] : {};
-  if (!isNodeErrorCode(code))
+  if (!isNodeErrorCode(code)) {
     throw new NodeError("ADMIN_SOCKET", { at: homePaths(home).adminSocket, detail: "no response" });
+  }
   throw new NodeError(code, { at: `${at}`, ...(typeof detail === "string" && { detail }) });
 }
 
@@ -207,8 +208,9 @@ export async function startAdminServer(
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));
     workers.set(worker, to);
     const spaceCheck = setInterval(() => {
-      if (isNearlyFull(to, thresholdsOf(config).reserve.bytes))
+      if (isNearlyFull(to, thresholdsOf(config).reserve.bytes)) {
         rpc.abort(new NodeError("DESTINATION_NO_SPACE", { at: to }));
+      }
     }, SPACE_CHECK_MS);
     try {
       return await rpc.call(method, [paths.home, to]);
@@ -253,16 +255,20 @@ export async function startAdminServer(
     if (request.kind === "reload") return await reloader.reload();
     if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
     if (request.kind === "report") return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
-    if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
+    if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke") {
       return await manageApiKeys(request);
+    }
     if (isFileAdminRequest(request)) return await api.manageFiles(request);
-    if (request.kind === "addresses" || request.kind === "allowReplacement")
+    if (request.kind === "addresses" || request.kind === "allowReplacement") {
       return executeMemberRequest(node, request);
-    if (request.kind === "backup" || request.kind === "snapshot")
+    }
+    if (request.kind === "backup" || request.kind === "snapshot") {
       return await copyData(request.kind, request.to, progress);
+    }
     if (request.kind === "reindex") return await reindex();
-    if (request.kind === "status")
+    if (request.kind === "status") {
       return { ok: true, ...statusOf(node, host), reloadFailure: reloader.failure };
+    }
     if (request.kind !== "dump") {
       const result = admin.execute(request);
       api.statusChanged();
@@ -281,7 +287,7 @@ export async function startAdminServer(
     return await setTimeout(EXPORT_REST_FACTOR * (performance.now() - startedAt), response);
   };
   const closing = new AbortController();
-  if (home.genesis.ledgerVersion < LEDGER_VERSION)
+  if (home.genesis.ledgerVersion < LEDGER_VERSION) {
     void keepActivationSnapshot(
       {
         paths,
@@ -293,6 +299,7 @@ export async function startAdminServer(
       },
       closing.signal,
     );
+  }
 
   const listener = await listenOnAdminSocket(paths.adminSocket, handle).catch(
     (error: unknown) => void log.warn("admin socket unavailable", { error: `${error}` }),
@@ -376,11 +383,14 @@ function executeMemberRequest({ home, membership, log }: TouchmarkNode, request:
     return { ok: true, items };
   }
   // N-148: the exception exists because a channel's member may reach no API but that of its own node.
-  if (home.genesis.channel === undefined)
+  if (home.genesis.channel === undefined) {
     return failure("This is not a channel. Run `touchmark node validator replace` against another node.");
-  const [key, replaces] = [bytesToHex(request.key), bytesToHex(request.replaces)];
-  if (!membership.replacements.allow(request.key, request.replaces))
+  }
+  const key = bytesToHex(request.key);
+  const replaces = bytesToHex(request.replaces);
+  if (!membership.replacements.allow(request.key, request.replaces)) {
     return failure(`${replaces} is not a validator.`);
+  }
   log.info("replacement node allowed", { key, replaces });
   return success(`${key} may connect while ${replaces} is a validator.`);
 }
@@ -402,8 +412,9 @@ export class Admin {
         log.setLevel(command.level);
         return success(`Log level set to ${command.level}.`);
       case "ban":
-        if (!isBanTarget(command.target))
+        if (!isBanTarget(command.target)) {
           return failure("The target must be a peer key (64 hex digits) or an IP address.");
+        }
         peers.ban(command.target, 1_000 * command.seconds);
         return success(`Banned ${command.target} for ${command.seconds} s.`);
       case "unban":
@@ -424,8 +435,9 @@ export class Admin {
   }
 
   private dial({ key, address }: Extract<AdminCommand, { readonly kind: "dial" }>): AdminResult {
-    if (address !== undefined && !isAddress(address))
+    if (address !== undefined && !isAddress(address)) {
       return failure("The address must be a multiaddress such as /ip4/192.0.2.7/tcp/7701.");
+    }
     const name = bytesToHex(key);
     return this.options.peers.dial(key, address)
       ? success(`Dialling ${name}.`)

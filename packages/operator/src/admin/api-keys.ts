@@ -29,8 +29,7 @@ export const API_KEY_REQUESTS = {
 } as const;
 
 export type ApiKeyRequest =
-  | { readonly kind: "apiKeyList" }
-  | { readonly kind: "apiKeyIssue" | "apiKeyRevoke"; readonly name: string };
+  { readonly kind: "apiKeyList" } | { readonly kind: "apiKeyIssue" | "apiKeyRevoke"; readonly name: string };
 
 type ApiKeyResult =
   | { readonly ok: false; readonly message: string }
@@ -53,8 +52,9 @@ export class ApiKeyStore {
   /** A change is on disk when this returns. A new key is returned once and cannot be read again. */
   execute(request: ApiKeyRequest): ApiKeyResult {
     const { keys } = this;
-    if (request.kind === "apiKeyList")
+    if (request.kind === "apiKeyList") {
       return { ok: true, items: keys.map((it) => ({ name: it.name, issuedAt: it.issuedAt })) };
+    }
     const { name } = request;
     const exists = keys.some((it) => it.name === name);
     if (request.kind === "apiKeyRevoke") {
@@ -62,10 +62,12 @@ export class ApiKeyStore {
       this.save(keys.filter((it) => it.name !== name));
       return { ok: true };
     }
-    if (exists)
+    if (exists) {
       return { ok: false, message: `An API key named ${name} already exists. Choose another name.` };
-    if (keys.length >= API_KEYS_MAX)
+    }
+    if (keys.length >= API_KEYS_MAX) {
       return { ok: false, message: `The node already has ${API_KEYS_MAX} API keys. Revoke one first.` };
+    }
     const apiKey = `${API_KEY_PREFIX}${randomBytes(KEY_BYTES).toString("hex")}`;
     this.save([...keys, { name, digest: apiKeyDigest(apiKey), issuedAt: new Date().toISOString() }]);
     return { ok: true, apiKey };

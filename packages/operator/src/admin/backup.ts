@@ -56,7 +56,8 @@ export function prepareDestination(to: string): void {
  * verified before the copy gets its final name. Files that never change are linked, so they take no space.
  */
 export async function stageBackup(home: string, to: string): Promise<StagedBackup> {
-  const [paths, tempPath] = [homePaths(home), tempPathOf(to)];
+  const paths = homePaths(home);
+  const tempPath = tempPathOf(to);
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   const copy = homePaths(tempPath);
@@ -97,7 +98,8 @@ function storeOf({ files }: HomePaths): DirectoryStore {
 
 export function requireSpace(directory: string, bytes: number): void {
   const { bavail, bsize } = statfsSync(directory);
-  const [free, required] = [bavail * bsize, bytes + HEADROOM_BYTES];
+  const free = bavail * bsize;
+  const required = bytes + HEADROOM_BYTES;
   const detail = `${megabytes(required)} required, ${megabytes(free)} free`;
   if (free < required) throw new NodeError("BACKUP_NO_SPACE", { at: directory, detail });
 }

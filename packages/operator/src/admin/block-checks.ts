@@ -51,7 +51,8 @@ export interface BlockResults {
 
 /** Undefined if a part is not stored. */
 export function storedResults(blocks: StoppedChain["blocks"], height: Height): BlockResults | undefined {
-  const [outcome, head] = [blocks.outcome(height), blocks.ledgerHead(height)];
+  const outcome = blocks.outcome(height);
+  const head = blocks.ledgerHead(height);
   return outcome && head && { outcome, head, receipts: [...blocks.receipts(height)] };
 }
 
@@ -195,8 +196,9 @@ export class BlockChecker {
       compareDigests("the certified block", hash, finality.blockHash) ??
       compareDigests("the certified state", stateRoot, finality.stateRoot);
     if (mismatch !== undefined) return mismatch;
-    if (!equalKeyLists(validators, this.signers))
+    if (!equalKeyLists(validators, this.signers)) {
       return "the previous validator set did not certify the change to this one";
+    }
     if (finality.nextValidatorsHash !== undefined) this.signers = nextValidators ?? validators;
     const committeeOf = () => new Committee(finality.epoch, validators);
     const verifier = new MessageVerifier(start.chain, committeeOf, nativeVerifier);
@@ -210,8 +212,9 @@ export class BlockChecker {
   private checkNextSet({ height, validators, nextValidators = validators }: OutcomeRecord) {
     const { source, start } = this.stored;
     const finality = readRecord(source, tables.finalities, height);
-    if (finality?.nextValidatorsHash === undefined || namesNextSet(start.chain, finality, nextValidators))
+    if (finality?.nextValidatorsHash === undefined || namesNextSet(start.chain, finality, nextValidators)) {
       return undefined;
+    }
     return "the certificate names another validator set for the next epoch";
   }
 }

@@ -47,10 +47,12 @@ export function copyRemainingSegments(snapshot: RecordSource, to: string): void 
     const { oldest = 0, newest = 0, end = 0 } = readRecord(snapshot, tables.logBounds, log) ?? {};
     const last = end === 0 ? newest - 1 : newest;
     // The newest segment is truncated below, which through a link would destroy the node's own data.
-    for (const segment of listSegments(localDisk, to, log))
+    for (const segment of listSegments(localDisk, to, log)) {
       if (segment < oldest || segment >= newest) rmSync(segmentPath(to, log, segment));
+    }
     for (let segment = oldest; segment <= last; segment++) {
-      const [source, path] = [segmentPath(snapshot.path, log, segment), segmentPath(to, log, segment)];
+      const source = segmentPath(snapshot.path, log, segment);
+      const path = segmentPath(to, log, segment);
       if (!existsSync(path)) {
         if (!existsSync(source)) throw new NodeError("STORE_CORRUPT", { at: source, detail: "missing file" });
         copyFileSync(source, path);

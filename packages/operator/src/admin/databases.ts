@@ -67,7 +67,7 @@ export class DatabaseSnapshot implements RecordSource {
     const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
     const entries = this.db.iterator({ snapshot: this.snapshot });
     try {
-      for (let copied = 0; ; ) {
+      for (let copied = 0; ;) {
         const page = await entries.nextv(PAGE_ENTRIES);
         if (page.length === 0) break;
         await copy.batch(page.map(([key, value]) => ({ type: "put" as const, key, value })));
@@ -127,8 +127,9 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   const source = await LevelStore.open({ path: paths.chain });
   try {
     const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
-    if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest))
+    if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest)) {
       throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+    }
     // A comparison of states would skip the keyspaces of a later version.
     loadRules(nodeLedger, source, paths.chain);
   } catch (error) {

@@ -149,8 +149,9 @@ export async function diffNodes(a: string, b: string): Promise<NodesDiff> {
     for (const path of [a, b]) sources.push(await openSource(path));
     const [left, right] = sources;
     if (left === undefined || right === undefined) throw new NodeError("DUMP_INVALID", { at: a });
-    if (left.chainId !== right.chainId)
+    if (left.chainId !== right.chainId) {
       throw new NodeError("GENESIS_MISMATCH", { at: b, detail: `${left.chainId}, ${right.chainId}` });
+    }
     return compare(left, right);
   } finally {
     for (const source of sources) await source.close?.();
@@ -196,8 +197,9 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
     if (differences.length > 0) first = { height: at, differences };
     reportProgress("Comparing blocks", at, compared.to);
   }
-  if (a.chain === undefined || b.chain === undefined || a.height !== b.height)
+  if (a.chain === undefined || b.chain === undefined || a.height !== b.height) {
     return { compared, first, entries: undefined, entryCount: 0 };
+  }
   const entries: EntryDifference[] = [];
   let entryCount = 0;
   for (const { key, value } of diffStates(a.chain.source, b.chain.source)) {
@@ -226,14 +228,16 @@ function differencesAt(a: DumpedHeight | undefined, b: DumpedHeight | undefined)
 
 export function formatDiff({ compared: { from, to }, first, entries, entryCount }: NodesDiff): string {
   const lines: string[] = [];
-  if (first !== undefined)
+  if (first !== undefined) {
     lines.push(`first difference at height ${first.height}`, ...first.differences.map((it) => `  ${it}`));
-  else
+  } else {
     lines.push(
       from > to ? `neither node has blocks up to height ${to}` : `heights ${from} to ${to} are the same`,
     );
+  }
   if (entries !== undefined) lines.push(`${entryCount} state entries differ`);
-  for (const { keyspace, key, a = "none", b = "none" } of entries ?? [])
+  for (const { keyspace, key, a = "none", b = "none" } of entries ?? []) {
     lines.push(`  ${keyspace} ${key}: ${a} and ${b}`);
+  }
   return lines.join("\n");
 }

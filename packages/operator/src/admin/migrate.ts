@@ -47,7 +47,7 @@ export async function migrateData(path: string, options: MigrateOptions = {}): P
       report("checking the database before its migration");
       checkAllFiles(path);
     }
-    for (let marker = found; marker.format < target || marker.cursor !== undefined; ) {
+    for (let marker = found; marker.format < target || marker.cursor !== undefined;) {
       if (shouldStop()) return false;
       marker = await runMigration(db, marker, { migrations, report, shouldStop });
     }
@@ -67,7 +67,8 @@ async function runMigration(
   const format = isResumed ? from.format : from.format + 1;
   const migration = must(migrations[format - OLDEST_DISK_FORMAT - 1], "the migration to a known format");
   const name = `the migration to disk format ${format} (${migration.description})`;
-  const [reader, reportSometimes] = [new LevelReader(db, db.location), throttled(report)];
+  const reader = new LevelReader(db, db.location);
+  const reportSometimes = throttled(report);
   report(`${isResumed ? "resuming" : "starting"} ${name}`);
   try {
     let cursor: Uint8Array | undefined = from.cursor ?? new Uint8Array();

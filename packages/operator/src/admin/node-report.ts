@@ -21,7 +21,10 @@ import { UNDO_HEIGHTS } from "@touchmark/node/execution/undo-records";
 import { dialBackResult, requestDialBack } from "@touchmark/node/p2p/dial-back";
 import { chainSpace, SINGLETON_KEY, TRADE_GAP_CODES, type TradeGap, tradeGap } from "@touchmark/state";
 
-const [SETTINGS_MAX, PEERS_MAX, ADDRESSES_MAX, BANS_MAX] = [256, 512, 16, 4_096];
+const SETTINGS_MAX = 256;
+const PEERS_MAX = 512;
+const ADDRESSES_MAX = 16;
+const BANS_MAX = 4_096;
 const shortText = text(0, 1_024);
 const longText = text(0, 131_072);
 const anyInteger = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
@@ -81,7 +84,8 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
     .slice(0, DIAL_BACK_PEERS_MAX)
     .map(async (key) => ({ key, result: await requestDialBack(transport, key) }));
   const [dialBacks, unfinal] = await Promise.all([Promise.all(dialling), unfinalResultsOf(node)]);
-  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
+  const uid = process.getuid?.();
+  const gid = process.getgid?.();
   return {
     version: REPORT_VERSION,
     user: uid === undefined || gid === undefined ? undefined : { uid, gid },

@@ -123,14 +123,17 @@ async function auditRange(
 ): Promise<AuditSummary> {
   const { path, start, from } = options;
   const origin = reader.withSnapshot(({ view }) => view.get(chainSpace, SINGLETON_KEY));
-  if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest))
+  if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest)) {
     throw new NodeError("GENESIS_MISMATCH", { at: path });
+  }
   const latest = await reader.latestArchived();
-  if (latest === undefined || reader.archived(Height.of(1)) === undefined)
+  if (latest === undefined || reader.archived(Height.of(1)) === undefined) {
     throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path });
+  }
   const last = options.to ?? latest;
-  if (last > latest || from > last)
+  if (last > latest || from > last) {
     throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path, detail: `heights 1 to ${latest} are archived` });
+  }
   // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
   const certified = reader.archived(last)?.finality?.height ?? last;
   const to = Height.of(Math.min(Math.max(certified, last), latest));
@@ -218,16 +221,18 @@ class OrderAudit {
     const { cut } = stored.archived;
     const { epoch } = this.roster.committee;
     const digest = cutDigest(this.start.chain, epoch, cut);
-    if (cut.height !== height || !equalBytes(cut.parent, this.last.digest))
+    if (cut.height !== height || !equalBytes(cut.parent, this.last.digest)) {
       return this.report("the cut does not extend the previous cut");
+    }
     const { paths, errors } = this.paths.follow(this.roster.lanesAt(height), stored.archived);
     this.checkSignatures(stored);
     for (const error of errors) this.report(error);
     if (errors.length > 0) return undefined;
     const point = this.extend(cut, paths);
     if (isRejection(point)) return this.report(`the cut does not define an order: ${point}`);
-    if (point.horizon !== cut.horizon)
+    if (point.horizon !== cut.horizon) {
       return this.report(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
+    }
     if (cut.recovery !== undefined) this.roster.endEpochAt(height);
     this.compare(stored, point, digest);
     this.checkFinality(stored, digest);
@@ -235,8 +240,9 @@ class OrderAudit {
     this.paths.advance(paths);
     this.table.takeForgotten();
     this.roster.executed(stored.outcome);
-    if (this.roster.committee.epoch !== epoch)
+    if (this.roster.committee.epoch !== epoch) {
       this.engine.startEpoch(this.roster.params, this.roster.rules.order);
+    }
     this.last = { digest, blockHash: stored.block.blockHash };
     return point.transactions.length;
   }
@@ -311,18 +317,29 @@ class OrderAudit {
       parentBlockHash: this.last.blockHash,
       blockHash: hash,
     };
-    for (const name of ["epoch", "digest", "horizon", "timersUntil", "parentBlockHash", "blockHash"] as const)
+    for (const name of [
+      "epoch",
+      "digest",
+      "horizon",
+      "timersUntil",
+      "parentBlockHash",
+      "blockHash",
+    ] as const) {
       this.compareField(name, block[name], expected[name]);
-    if (transactions.length !== point.transactions.length)
+    }
+    if (transactions.length !== point.transactions.length) {
       this.report(
         `${transactions.length} transactions are stored, but the lanes give ${point.transactions.length}`,
       );
+    }
     for (const [i, stored] of transactions.entries()) {
       const computed = point.transactions[i];
-      if (computed === undefined || !this.compareField(`transaction ${i}`, stored.txid, computed.txid))
+      if (computed === undefined || !this.compareField(`transaction ${i}`, stored.txid, computed.txid)) {
         continue;
-      for (const name of ["time", "expired"] as const)
+      }
+      for (const name of ["time", "expired"] as const) {
         this.compareField(`${name} of transaction ${bytesToHex(stored.txid)}`, stored[name], computed[name]);
+      }
     }
   }
 
@@ -336,8 +353,9 @@ class OrderAudit {
   private checkSignatures({ archived: { batches, finality } }: StoredHeight): void {
     for (const batch of batches) {
       const isSigned = !isRejection(this.verifier.verify({ kind: "batch", batch }));
-      if (!isSigned)
+      if (!isSigned) {
         this.report(`batch ${batch.seq} of lane ${bytesToHex(batch.lane)} has an invalid signature`);
+      }
     }
     // Several blocks can share a certificate, because it also covers all lower heights. Verify it only once.
     if (finality === undefined || finality.height <= this.verifiedCertificateHeight) return;
@@ -346,10 +364,11 @@ class OrderAudit {
       finality.epoch === this.roster.committee.epoch
         ? this.verifier.verify({ kind: "finality", finality })
         : undefined;
-    if (result === undefined || isRejection(result))
+    if (result === undefined || isRejection(result)) {
       this.report(
         `the certificate is not signed by the validator set: ${result ?? `epoch ${finality.epoch}`}`,
       );
+    }
   }
 
   /** P-3: The certificate must sign the recomputed block, stored state root and next validator set. */
@@ -361,14 +380,17 @@ class OrderAudit {
     const next = this.roster.nextSet(outcome);
     const namesSet =
       next === undefined ? finality.nextValidatorsHash === undefined : namesNextSet(chain, finality, next);
-    if (!namesSet)
+    if (!namesSet) {
       this.report("the certificate does not name the next validator set, or not at the epoch's end");
+    }
     const actual = { digest, blockHash: block.blockHash, stateRoot: outcome.stateRoot };
-    for (const name of ["digest", "blockHash", "stateRoot"] as const)
-      if (!equalBytes(actual[name], finality[name]))
+    for (const name of ["digest", "blockHash", "stateRoot"] as const) {
+      if (!equalBytes(actual[name], finality[name])) {
         this.report(
           `${name} is ${bytesToHex(actual[name])}, but the certificate signs ${bytesToHex(finality[name])}`,
         );
+      }
+    }
   }
 }
 
@@ -405,12 +427,15 @@ class LanePaths {
     const byLane = new Map<string, LaneBatch[]>(lanes.map(({ key }) => [bytesToKey(key), []]));
     for (const batch of batches) {
       const lane = byLane.get(bytesToKey(batch.lane));
-      if (lane === undefined)
+      if (lane === undefined) {
         errors.push(`batch ${bytesToHex(batchDigest(this.chain, batch))} belongs to no lane of this height`);
-      else lane.push(batch);
+      } else {
+        lane.push(batch);
+      }
     }
-    if (cut.tips.length !== lanes.length)
+    if (cut.tips.length !== lanes.length) {
       errors.push(`the cut has ${cut.tips.length} tips, expected ${lanes.length}`);
+    }
     if (errors.length > 0) return { paths: [], errors };
     const paths = lanes.map((lane, i) =>
       this.pathOf(lane, cut.tips[i], byLane.get(bytesToKey(lane.key)) ?? []),
@@ -428,13 +453,19 @@ class LanePaths {
   ): LanePath | string {
     let { tip: at, head } = this.positions.get(bytesToKey(lane.key)) ?? this.genesisPosition;
     for (const batch of batches) {
-      if (batch.seq !== at.seq + 1 || !equalBytes(batch.prev, at.digest) || !hasValidTimestamps(batch, head))
+      if (
+        batch.seq !== at.seq + 1 ||
+        !equalBytes(batch.prev, at.digest) ||
+        !hasValidTimestamps(batch, head)
+      ) {
         return `batch ${batch.seq} of lane ${bytesToHex(lane.key)} does not extend batch ${at.seq}`;
+      }
       at = { seq: batch.seq, digest: batchDigest(this.chain, batch) };
       head = batch.head;
     }
-    if (tip === undefined || tip.seq !== at.seq || !equalBytes(tip.digest, at.digest))
+    if (tip === undefined || tip.seq !== at.seq || !equalBytes(tip.digest, at.digest)) {
       return `the batches of lane ${bytesToHex(lane.key)} do not end at the cut's tip`;
+    }
     return { ...lane, tip, head, batches };
   }
 
@@ -549,8 +580,9 @@ export class LaneRoster {
   private startNextEpoch({ height, nextValidators, nextSettings, suspended }: OutcomeRecord): void {
     const keys = nextValidators ?? this.committee.keys;
     this.admit(keys);
-    for (const key of suspended)
+    for (const key of suspended) {
       if (this.admitted.has(bytesToKey(key))) this.suspendedLanes.add(bytesToKey(key));
+    }
     this.committee = new Committee(Epoch.of(this.committee.epoch + 1), keys);
     this.settings = nextSettings;
     this.params = epochParams(this.base, this.baseRules, nextSettings, keys.length);

@@ -63,8 +63,9 @@ export class Replay {
       writeBehind: true,
     });
     try {
-      if (chunks === undefined)
+      if (chunks === undefined) {
         return new Replay(start, store, createState(nodeLedger, start.chain, store, start.writes));
+      }
       const paging = store.temporaryPaging();
       await importChunks(start.chain, store, chunks, { at: directory, paging });
       requireUsableBase(store);
@@ -108,8 +109,9 @@ async function destroyStore(store: LevelStore): Promise<void> {
 /** Reads a stored block and its transaction bodies. */
 export function storedBlock({ source, blocks }: Pick<StoppedChain, "source" | "blocks">, height: Height) {
   const block = blocks.block(height);
-  if (block === undefined)
+  if (block === undefined) {
     throw new NodeError("STORE_CORRUPT", { at: source.path, detail: `block ${height} is missing` });
+  }
   return { block, bodies: [...blocks.bodies(height)] };
 }
 

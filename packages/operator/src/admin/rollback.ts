@@ -84,8 +84,9 @@ async function createEarlierCopy(
 ): Promise<RollbackResult> {
   const { source } = chain;
   const from = headOf(source)?.height ?? Height.of(0);
-  if (options.to !== undefined)
+  if (options.to !== undefined) {
     return await replayInto(chain, directory, { ...options, from, to: options.to });
+  }
 
   const head = lastFinalHead(chain, from);
   const to = head.height;
@@ -141,8 +142,9 @@ async function replayInto(
 ): Promise<RollbackResult> {
   const { source } = chain;
   requireOwnVersion(source);
-  if (to > from)
+  if (to > from) {
     throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
+  }
   await checkTarget(chain, to, snapshot);
   await copyChecked(source, directory);
   const replay = await startReplay(chain, snapshot, to);
@@ -177,10 +179,11 @@ async function checkTarget({ paths, start, source }: StoppedChain, to: Height, s
   const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
   const oldest = await oldestRestartHeight(paths, start.chain);
   const base = (snapshot === undefined ? findActivationSnapshot(paths)?.height : undefined) ?? 0;
-  if (to < base && oldest <= base)
+  if (to < base && oldest <= base) {
     throw tooFar(
       `the lowest target is ${base}, the height of the activation snapshot. A rollback to that height replaces the whole state with one that the validators have certified`,
     );
+  }
   if (to < oldest) throw tooFar(`the lowest target is ${oldest}, the height of the oldest WAL checkpoint`);
   const first = firstStoredHeight(source);
   if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
@@ -191,8 +194,9 @@ function checkEarlierBlocks(chain: StoppedChain, { store, height: base }: Replay
   const checker = new BlockChecker(chain, viewOf(store));
   for (let height = firstStoredHeight(chain.source); height <= base; height = Height.of(height + 1)) {
     const detail = checker.checkUnexecuted(storedBlock(chain, height), height === base);
-    if (detail !== undefined)
+    if (detail !== undefined) {
       throw new NodeError("STORE_CORRUPT", { at: chain.source.path, detail: `height ${height}: ${detail}` });
+    }
     reportProgress("Checking blocks", height, base);
   }
 }
@@ -210,10 +214,12 @@ function replayNextBlock(chain: StoppedChain, replay: Replay): void {
 function* historyDeletions(source: StoppedChain["source"], to: Height): Iterable<Write> {
   const { history, earliestState } = tables;
   const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
-  if (historyStart !== undefined && historyStart > to)
+  if (historyStart !== undefined && historyStart > to) {
     yield { key: tableKey(earliestState, SINGLETON_KEY), value: undefined };
-  for (const { key } of withProgress("Reading past values", source.entries(history.number)))
+  }
+  for (const { key } of withProgress("Reading past values", source.entries(history.number))) {
     if (decodeTableKey(history, key, source.path).height > to) yield { key, value: undefined };
+  }
 }
 
 /** Deletes the results above the height `to`. Certificates and archived batches are kept. */

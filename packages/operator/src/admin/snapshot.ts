@@ -126,10 +126,12 @@ export async function exportSnapshot(
 /** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
 async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
   const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
-  if (changes === undefined)
+  if (changes === undefined) {
     throw invalidSnapshot(at, "this node does not have the validator set changes since genesis");
-  if (changes.length > SET_CHANGES_MAX)
+  }
+  if (changes.length > SET_CHANGES_MAX) {
     throw invalidSnapshot(at, `the validator set has changed more than ${SET_CHANGES_MAX} times`);
+  }
   return changes;
 }
 
@@ -140,16 +142,18 @@ export interface ImportedSnapshot {
 
 /** Commands call this first, because they may scan the whole database before they open the snapshot. */
 export function checkSnapshotPath(path: string | undefined): void {
-  if (path !== undefined && !(existsSync(path) && statSync(path).isFile()))
+  if (path !== undefined && !(existsSync(path) && statSync(path).isFile())) {
     throw invalidSnapshot(path, "file not found");
+  }
 }
 
 /** N-113: Initialises the chain database and the WAL of a home directory that has neither. */
 export async function importSnapshot(home: string, path: string): Promise<ImportedSnapshot> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  for (const directory of [paths.chain, paths.wal])
+  for (const directory of [paths.chain, paths.wal]) {
     if (existsSync(directory)) throw new NodeError("DESTINATION_EXISTS", { at: directory });
+  }
   checkSnapshotPath(path);
   const start = readHomeGenesis(paths);
   const file = SnapshotFile.open(start, path);
@@ -233,10 +237,11 @@ export async function importChunks(
     const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
     const result =
       chunk.kind === "list" ? importer.acceptList(chunk.of, chunk.bytes) : importer.acceptChunk(chunk.bytes);
-    if (isRejection<ImportCode>(result))
+    if (isRejection<ImportCode>(result)) {
       throw result.code === "CHUNK_SECRET"
         ? new NodeError("SECRET_OUTDATED", { at })
         : invalidSnapshot(at, `${result}`);
+    }
     onChunk?.(chunk.bytes);
   }
 }
@@ -303,8 +308,9 @@ export async function writeSnapshotFile(
     for (const it of [u32ToBytes(bytes.length), bytes]) writeFileSync(file, it);
   };
   try {
-    for (const bytes of [FORMAT, encode(fileHeader, header), ...chunks.map((it) => it.bytes)])
+    for (const bytes of [FORMAT, encode(fileHeader, header), ...chunks.map((it) => it.bytes)]) {
       writeEntry(bytes);
+    }
     await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
     fsyncSync(file);
     renameSync(tempPath, to);
@@ -388,7 +394,7 @@ export class SnapshotFile implements StateChunks {
 
   private read(size: number): Uint8Array {
     const bytes = new Uint8Array(size);
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const count = readSync(this.file, bytes, at, size - at, null);
       if (count === 0) throw invalidSnapshot(this.path, "the file is truncated");
       at += count;

@@ -83,8 +83,9 @@ async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFi
   } catch (error) {
     if (error instanceof StatementError || isSqliteCorruption(error)) return `the database reports: ${error}`;
     // A PostgreSQL database may really belong to another node, so it is never rebuilt for this reason.
-    if (error instanceof ForeignIndexError && dialectOf(settings) === "sqlite")
+    if (error instanceof ForeignIndexError && dialectOf(settings) === "sqlite") {
       return "it names another chain";
+    }
     throw error;
   } finally {
     await expected.close();
@@ -109,8 +110,9 @@ async function rebuildIndex(settings: IndexSettings, chain: IndexedChain): Promi
 function fileReaderOf(chain: ChainReader, store: FileStore): ReadFile {
   return async (digest, bytesMax) => {
     let content: Content | undefined;
-    for await (const page of registeredContents(chain, digest))
+    for await (const page of registeredContents(chain, digest)) {
       for (const it of page) if (it.size <= bytesMax && (await store.has(it))) content = it;
+    }
     if (content === undefined) return undefined;
     return await readAllBytes(verified(content, store.read(content, wholeOf(content)))).catch(
       (error: unknown) => (error instanceof ContentMismatch ? undefined : Promise.reject(error)),

@@ -10,7 +10,8 @@ const CACHE_BYTES = 2 * 1024 * 1024;
 
 /** Throws `TREE_DAMAGED`, after which the next start builds the tree again (T-17). */
 export async function verifyPages({ start, source }: StoppedChain, head: StateHead): Promise<void> {
-  const [saved, directory] = [readUsableTree(source, head), treeDirectory(source.path)];
+  const saved = readUsableTree(source, head);
+  const directory = treeDirectory(source.path);
   // A home has no pages after a restore or a rollback.
   if (saved === undefined || localDisk.list(directory).length === 0) return;
   const pages = new PageFiles(directory, { disk: localDisk, sync: false });

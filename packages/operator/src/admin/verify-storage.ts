@@ -71,13 +71,15 @@ export function checkLinks(source: RecordSource, receipts: readonly Receipt[]): 
 function checkBlock(chain: StoppedChain, height: Height, unmatched: Map<number, number>): string | undefined {
   const { source, blocks } = chain;
   const extent = blocks.segments.locate(height);
-  const [block, outcome] = [blocks.block(height), blocks.outcome(height)];
+  const block = blocks.block(height);
+  const outcome = blocks.outcome(height);
   if (extent === undefined || block === undefined || outcome === undefined) return "the block is missing";
   blocks.segments.readAll(extent);
   for (const { key, value = new Uint8Array() } of locationWrites(block, [...blocks.receipts(height)])) {
     const number = numberOfKey(key);
-    if (!equalBytes(source.get(key) ?? new Uint8Array(), value))
+    if (!equalBytes(source.get(key) ?? new Uint8Array(), value)) {
       return `entry ${bytesToHex(key)} of the transaction index is missing or wrong`;
+    }
     unmatched.set(number, (unmatched.get(number) ?? 0) - 1);
   }
   return checkSetChange(chain, outcome);
@@ -88,8 +90,9 @@ function checkSetChange(
   { height, epoch, validators }: OutcomeRecord,
 ): string | undefined {
   const last = blocks.outcome(Height.of(height - 1));
-  if (last === undefined || last.epoch === epoch || equalKeyLists(last.validators, validators))
+  if (last === undefined || last.epoch === epoch || equalKeyLists(last.validators, validators)) {
     return undefined;
+  }
   const change = readRecord(source, tables.setChanges, last.epoch);
   const isStored = change?.height === last.height && equalKeyLists(change.validators, validators);
   return isStored ? undefined : `the validator set change of epoch ${last.epoch} is missing or wrong`;
@@ -97,8 +100,9 @@ function checkSetChange(
 
 function checkLanes({ source }: StoppedChain, lanes: LaneHistory, height: Height): string | undefined {
   const archived = lanes.archived(height);
-  if (archived === undefined || height < (readRecord(source, tables.firstLanes, SINGLETON_KEY) ?? 0))
+  if (archived === undefined || height < (readRecord(source, tables.firstLanes, SINGLETON_KEY) ?? 0)) {
     return undefined;
+  }
   if (archived.finality === undefined) return "the certificate that covers the cut is missing";
   const unindexed = archived.batches.find((it) => lanes.batch(it) === undefined);
   return unindexed && `the batch index lacks batch ${unindexed.seq} of lane ${bytesToHex(unindexed.lane)}`;

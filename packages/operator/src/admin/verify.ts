@@ -279,8 +279,9 @@ class SignatureChecker {
   private async verify(height: Height, bodies: readonly Uint8Array[]): Promise<void> {
     const results = await this.pool.verifyTransactions(bodies);
     this.verifiedCount += results.length;
-    for (const [index, { code }] of results.entries())
+    for (const [index, { code }] of results.entries()) {
       if (code !== undefined) this.failures.push({ height, index, code });
+    }
   }
 }
 

@@ -103,9 +103,11 @@ async function encryptTo(
 ): Promise<Decryption> {
   const encrypter = new (await loadAge()).Encrypter();
   const temporary = newEncryptionKeyPair();
-  if ("passphrase" in to) encrypter.addRecipient(passphraseRecipient(to.passphrase));
-  else
+  if ("passphrase" in to) {
+    encrypter.addRecipient(passphraseRecipient(to.passphrase));
+  } else {
     for (const key of [...to.recipients, temporary.publicKey]) encrypter.addRecipient(recipientToText(key));
+  }
   const file = createWriteStream(path, { flags: "wx", mode: OWNER_ONLY, flush: true });
   await pipeline(Readable.from(await encrypter.encrypt(plain)), file);
   return {
@@ -139,7 +141,8 @@ export async function writeArchive(
     const { readable, controller } = createTarPacker();
     pack(entries, controller).catch((error: unknown) => controller.error(error));
     const written = hashing(byteProgress("Encrypting the backup", expectedBytes));
-    const [stored, read] = [hashing(), hashing(byteProgress("Checking the backup", expectedBytes))];
+    const stored = hashing();
+    const read = hashing(byteProgress("Checking the backup", expectedBytes));
     const decryption = await encryptTo(temporary, readable.pipeThrough(written.stream), encryption);
     const plain = await decrypt(to, streamOf(temporary).pipeThrough(stored.stream), decryption);
     await plain.pipeThrough(read.stream).pipeTo(new WritableStream());
@@ -232,16 +235,18 @@ export async function readArchive(
       const { name, size, type } = header;
       const shown = JSON.stringify(name.slice(0, NAME_CHARS_MAX));
       if (type !== "file") throw invalidBackup(path, `${shown} is not a regular file`);
-      if (name.length > NAME_CHARS_MAX || !SAFE_NAME.test(name) || names.has(name))
+      if (name.length > NAME_CHARS_MAX || !SAFE_NAME.test(name) || names.has(name)) {
         throw invalidBackup(path, `${shown} is an unsafe or repeated name`);
+      }
       // There can be millions of data files, so `extract` detects their repeats.
       if (!name.startsWith("data/")) names.add(name);
       await onEntry(name, size, body);
     }
     return stored.digest();
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && cause.code === "EEXIST")
+    if (cause instanceof Error && "code" in cause && cause.code === "EEXIST") {
       throw invalidBackup(path, "a file name is repeated", cause);
+    }
     throw readError(path, "it is truncated or was changed, or is not a tar archive", cause);
   }
 }

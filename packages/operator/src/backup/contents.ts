@@ -59,8 +59,9 @@ function parseManifest(at: string, text: string): Manifest {
   const isKind = kind === "validator" || kind === "follower" || kind === "export";
   const isChainId = typeof chainId === "string" && /^[\w-]{1,100}$/.test(chainId);
   const isHeight = typeof height === "number" && Height.is(height);
-  if (!isKind || !isChainId || !isHeight || typeof time !== "string" || Number.isNaN(Date.parse(time)))
+  if (!isKind || !isChainId || !isHeight || typeof time !== "string" || Number.isNaN(Date.parse(time))) {
     throw invalidBackup(at, `${MANIFEST} is invalid`);
+  }
   return { chainId, kind, height, time: new Date(time).toISOString() };
 }
 
@@ -103,7 +104,8 @@ export async function unpackBackup(options: UnpackOptions): Promise<Unpacked> {
     } else await (options.isWanted(name) ? extract(directory, name, body) : body.cancel());
   });
   const { manifest, keys = [] } = found;
-  if (manifest === undefined || !["chain", "wal"].every((it) => existsSync(join(directory, "data", it))))
+  if (manifest === undefined || !["chain", "wal"].every((it) => existsSync(join(directory, "data", it)))) {
     throw invalidBackup(backup, "it has no chain data");
+  }
   return { manifest, encryptionKeys: keys, sha256 };
 }

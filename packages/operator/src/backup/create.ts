@@ -129,12 +129,14 @@ function nodeMinimumAt(directory: string, { data, config }: HomePaths): number {
 /** N-593: Copies the data inside the home, which already holds it unencrypted, and then encrypts that copy. */
 export async function createBackup(options: BackupOptions): Promise<BackupResult> {
   const { home, isExport } = options;
-  const [paths, time] = [homePaths(home), new Date()];
+  const paths = homePaths(home);
+  const time = new Date();
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   const { chainId } = readGenesis(nodeLedger, paths.genesis);
   // A running node supplies its keys unlocked, so nothing else would notice a mistyped passphrase.
-  if (!isExport && "passphrase" in options.encryption)
+  if (!isExport && "passphrase" in options.encryption) {
     await readEncryptionKeys(paths.encryptionKeys, options.passphrase);
+  }
   const backup = destinationOf(options, chainId, time);
   const staging = stagingPathIn(paths);
   try {

@@ -29,7 +29,7 @@ function stepsOf({ home, kind, key, channel }: RestoredHome, flags: string): rea
     `Start the node, or install it with \`sudo touchmark node service install --home ${quoted(home)}\`:`,
     `touchmark node start --home ${quoted(home)}${flags}`,
   ];
-  if (kind === "follower")
+  if (kind === "follower") {
     return [
       [
         "Ask the validators to vote for the new key. OPERATOR is your organisation:",
@@ -37,6 +37,7 @@ function stepsOf({ home, kind, key, channel }: RestoredHome, flags: string): rea
       ],
       start,
     ];
+  }
   return [
     [
       "Replace the old key on the ledger. OPERATOR is your organisation's key, and URL is the API of a running node:",

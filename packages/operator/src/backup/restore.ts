@@ -61,15 +61,18 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
     directory: from.home,
     isWanted: () => true,
     check(found) {
-      if (found.kind === "export")
+      if (found.kind === "export") {
         throw invalidBackup(backup, "it is an export, which only `touchmark node recover import` reads");
+      }
     },
   });
-  if (options.sha256 !== undefined && options.sha256 !== sha256)
+  if (options.sha256 !== undefined && options.sha256 !== sha256) {
     throw invalidBackup(backup, `its SHA-256 is ${sha256}, not ${options.sha256}`);
+  }
   const genesis = readGenesis(nodeLedger, from.genesis);
-  if (genesis.chainId !== manifest.chainId)
+  if (genesis.chainId !== manifest.chainId) {
     throw invalidBackup(backup, "its genesis belongs to another chain");
+  }
   const overrides = readOverrides(from.config);
   const settings = restoredSettings(from, overrides);
   const files = {
@@ -122,8 +125,9 @@ export async function restoreHome(options: RestoreOptions): Promise<RestoredHome
   const work = join(home, WORK_DIRECTORY);
   const missing = firstMissing(home);
   try {
-    if (missing === undefined && readdirSync(home).some((it) => !IGNORED_NAMES.includes(it)))
+    if (missing === undefined && readdirSync(home).some((it) => !IGNORED_NAMES.includes(it))) {
       throw new NodeError("RESTORE_HOME_USED", { at: home });
+    }
     rmSync(work, { recursive: true, force: true });
     createDirectory(work);
   } catch (error) {

@@ -64,12 +64,13 @@ function accessProblem(home: string): Finding | undefined {
         return unknown("HOME_DENIED", `This user cannot read ${path}.`, sudo);
       }
       // A missing data directory is a finding of the config check.
-      if (path !== data)
+      if (path !== data) {
         return critical(
           "HOME_MISSING",
           `There is no node in ${home}.`,
           fix("Pass the node's home directory with --home."),
         );
+      }
     }
   }
   return undefined;

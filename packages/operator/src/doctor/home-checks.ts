@@ -32,7 +32,7 @@ async function startupProblems({ paths, shell }: Subject, check: () => unknown):
   } catch (error) {
     // The permissions check reports this one.
     if (error instanceof KeyFileError && error.code === "KEY_FILE_PERMISSIONS") return [];
-    if (error instanceof KeyFileError)
+    if (error instanceof KeyFileError) {
       return [
         critical(
           error.code,
@@ -40,6 +40,7 @@ async function startupProblems({ paths, shell }: Subject, check: () => unknown):
           fix("Restore the file from your offline copy."),
         ),
       ];
+    }
     if (!(error instanceof NodeError)) throw error;
     const isSetting = ["CONFIG_INVALID", "API_INSECURE", "PRIVATE_NEEDS_MEMBERS"].includes(error.code);
     const commands = isSetting && !error.at.startsWith("TOUCHMARK_") ? [shell.edit(paths.config)] : [];
@@ -63,7 +64,7 @@ function unsafeSettings(settings: Settings, { shell, paths }: Subject): readonly
       warning("API_UNENCRYPTED", message, shell.andRestart(advice, shell.set("api.host", "127.0.0.1"))),
     );
   }
-  if (!existsSync(paths.data))
+  if (!existsSync(paths.data)) {
     findings.push(
       critical(
         "DATA_MISSING",
@@ -71,6 +72,7 @@ function unsafeSettings(settings: Settings, { shell, paths }: Subject): readonly
         fix("Mount its disk. If the disk is lost, see docs/guide/backup-and-recovery.md."),
       ),
     );
+  }
   return findings;
 }
 
@@ -91,8 +93,9 @@ export const checkConfig: Check = async (subject) => {
     () => {
       // The doctor may run as root, so it must not execute the file.
       const fork = config instanceof NodeError ? "" : config["consensus.protocol"];
-      if (fork !== "" && !existsSync(fork))
+      if (fork !== "" && !existsSync(fork)) {
         throw new NodeError("CONFIG_INVALID", { at: "consensus.protocol", detail: `${fork} does not exist` });
+      }
     },
     () => readPublicKey(paths.nodeKey),
     async () =>
@@ -126,8 +129,11 @@ export const checkProgram: Check = ({ paths, shell, env, node }) => {
   return [warning("ACTIVATION_SNAPSHOT_MISSING", problem, fix(advice, ...shell.log))];
 };
 
-const [READ, WRITE, GROUP_SHIFT] = [0o4, 0o2, 3];
-const [GROUP_AND_OTHERS, OTHERS] = [0o077, 0o007];
+const READ = 0o4;
+const WRITE = 0o2;
+const GROUP_SHIFT = 3;
+const GROUP_AND_OTHERS = 0o077;
+const OTHERS = 0o007;
 /** Reaches the files of the WAL and the databases, but not the thousands of stored files. */
 const DATA_DEPTH = 3;
 
@@ -182,16 +188,19 @@ export const checkPermissions: Check = (subject) => {
   );
   const expose = (code: string, message: string, path: string) =>
     findings.push(warning(code, message, fix("Remove their access.", chmod("o-rwx", path))));
-  if (key !== undefined && has(OTHERS)(key))
+  if (key !== undefined && has(OTHERS)(key)) {
     expose("TLS_KEY_EXPOSED", `Every user has access to the TLS key ${key}.`, key);
-  if ([paths.home, paths.data].every(has(OTHERS)))
+  }
+  if ([paths.home, paths.data].every(has(OTHERS))) {
     expose(
       "DATA_EXPOSED",
       `Every user has access to ${paths.data}, which holds private records.`,
       paths.data,
     );
-  for (const path of [dirname(paths.config), paths.config].filter(has(WRITE)))
+  }
+  for (const path of [dirname(paths.config), paths.config].filter(has(WRITE))) {
     expose("CONFIG_WRITABLE", `Every user can change ${path}.`, path);
+  }
   // Elsewhere, a supplementary group may give the node access.
   const tlsFiles = [cert, key].flatMap((it) => (it?.startsWith(`${paths.home}/`) ? it : []));
   return orOk(

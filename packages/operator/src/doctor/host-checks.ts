@@ -56,8 +56,9 @@ export const checkDisk = withSettings(
         shell.withAccess(`du -h -d 2 ${shellQuote(path)}`),
       );
       if (isEssential && isBelow({ bytes, inodes }, resume)) return [critical("DISK_FULL", message, more)];
-      if (isBelow({ bytes, inodes }, isEssential ? low : reserve))
+      if (isBelow({ bytes, inodes }, isEssential ? low : reserve)) {
         return [warning("DISK_LOW", message, more)];
+      }
       const isFilling = daysUntilFull !== undefined && daysUntilFull < limits["doctor.disk-days"];
       return isFilling ? [warning("DISK_FILLING", message, more)] : [];
     });
@@ -120,8 +121,9 @@ function compareClocks(
   { limits, shell }: Subject,
 ): readonly Finding[] | undefined {
   const step = fix("Correct the system clock.", shell.asRoot("chronyc makestep"));
-  if (report.isClockWrong)
+  if (report.isClockWrong) {
     return [critical("CLOCK_WRONG", overview.status.clockFault ?? "The clock is wrong.", step)];
+  }
   const samples = otherValidators(overview).flatMap((validator) => {
     const ping = validator.health?.ping;
     if (ping === undefined) return [];
@@ -182,8 +184,9 @@ export const checkClock: Check = async (subject) => {
   }
   if (compared !== undefined) return compared;
   if (tracking !== undefined) return [ok("chrony has synchronised the system clock.")];
-  if (node !== undefined && otherValidators(node.overview).length === 0)
+  if (node !== undefined && otherValidators(node.overview).length === 0) {
     return [skipped("There is no other validator to compare the clock with.")];
+  }
   const message = "Not checked, because neither a validator nor chrony reports the time.";
   return [
     unknown("CLOCK_UNKNOWN", message, fix("Install and start chrony, or connect the node to a validator.")),

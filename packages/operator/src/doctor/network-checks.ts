@@ -87,11 +87,12 @@ function whyAbsent(
 ): readonly [string, Fix] {
   const { addresses, failure } = peer;
   const key = bytesToHex(peer.key);
-  if (addresses.length === 0)
+  if (addresses.length === 0) {
     return [
       "this node has no address for it",
       shell.andReload(`Add a [[peer]] table with the key ${key} and its address.`, shell.edit(paths.config)),
     ];
+  }
   if (failure === "UNKNOWN_KEY") {
     const advice = `Ask the validators to vote for the follower ${bytesToHex(status.key)}, or ask the operator of that node to lift its ban.`;
     const restored = "If this node is a restored validator, run `touchmark node validator replace` instead.";
@@ -166,12 +167,13 @@ export const checkPeers = withNode((node, subject) => {
     problems.length > 0
       ? fix("")
       : subject.shell.andReload("Add a [[peer]] table.", subject.shell.edit(subject.paths.config));
-  if (status.isValidator && voting < needed)
+  if (status.isValidator && voting < needed) {
     return [
       critical("NO_QUORUM", `This validator needs ${needed} others that vote, but has ${voting}.`, remedy),
       ...problems,
     ];
-  if (voting === needed && voting < others.length)
+  }
+  if (voting === needed && voting < others.length) {
     return [
       warning(
         "QUORUM_AT_RISK",
@@ -180,8 +182,10 @@ export const checkPeers = withNode((node, subject) => {
       ),
       ...problems,
     ];
-  if (status.peers === 0 && others.length > 0)
+  }
+  if (status.peers === 0 && others.length > 0) {
     return [critical("NO_PEERS", "The node has no peers.", remedy), ...problems];
+  }
   return orOk(
     problems,
     `The node has ${countOf(status.peers, "peer")}, including ${countOf(connected, "validator")}.`,
@@ -218,10 +222,11 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
       ),
     ];
   }
-  if (networkHeight === undefined)
+  if (networkHeight === undefined) {
     return [
       unknown("LAG_UNKNOWN", "Not checked, because too few validators have reported their height.", fix("")),
     ];
+  }
   return [
     ok(
       `The node is at height ${status.finalHeight}, ${countOf(Math.max(0, behind), "block")} behind the network.`,
@@ -252,7 +257,7 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
       findings.push(critical("UPGRADE_REQUIRED", `${activation}. This node is not ready.`, advice));
     }
     const late = others.filter((it) => !isReady(it.key)).map(labelOf);
-    if (late.length > 0)
+    if (late.length > 0) {
       findings.push(
         warning(
           "PEER_UPGRADE_REQUIRED",
@@ -260,9 +265,10 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
           fix("Ask their operators to upgrade."),
         ),
       );
+    }
   }
   const differing = others.filter((it) => it.health?.hasOtherRules === true).map(labelOf);
-  if (differing.length > 0)
+  if (differing.length > 0) {
     findings.push(
       warning(
         "PEER_RULES_DIFFER",
@@ -270,7 +276,8 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
         fix("Agree on one release with their operators. Otherwise the nodes' states can diverge."),
       ),
     );
-  if (status.version !== RELEASE)
+  }
+  if (status.version !== RELEASE) {
     findings.push(
       warning(
         "RESTART_PENDING",
@@ -278,6 +285,7 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
         shell.andRestart(""),
       ),
     );
+  }
   const newer = others.filter((it) => isNewerRelease(it.health?.release ?? "", status.version));
   // Fewer could all be lying.
   if (3 * newer.length >= status.validators && status.version === RELEASE) {
@@ -310,7 +318,7 @@ export const checkFiles = withNode(({ files, overview }, { settings, shell }) =>
       ),
     ];
   }
-  if (files.overdue === undefined)
+  if (files.overdue === undefined) {
     return [
       unknown(
         "FILES_UNKNOWN",
@@ -318,8 +326,10 @@ export const checkFiles = withNode(({ files, overview }, { settings, shell }) =>
         fix("Run the doctor again in a minute."),
       ),
     ];
-  if (files.overdue === 0)
+  }
+  if (files.overdue === 0) {
     return [ok(`The node stores ${countOf(files.files, "file")}, and none is overdue.`)];
+  }
   const advice =
     "Check the free space, files.mib-per-second and the node's log. This fetches the files again:";
   return [
@@ -351,7 +361,7 @@ export const checkRecoveryKey = withNode(({ overview }, subject) => {
   if (own.hasRecoveryKey) return [ok("The ledger has this validator's recovery key.")];
   const { settings, config, shell } = subject;
   const message = "recovery.key is set, but the key is not on the ledger yet.";
-  if (settings?.["recovery.key"])
+  if (settings?.["recovery.key"]) {
     return [
       warning(
         "RECOVERY_KEY_PENDING",
@@ -361,6 +371,7 @@ export const checkRecoveryKey = withNode(({ overview }, subject) => {
         ),
       ),
     ];
+  }
   const isInFile = "recovery.key" in config && config["recovery.key"] !== "";
   return [
     isInFile ? warning("RECOVERY_KEY_PENDING", message, shell.andRestart("")) : newRecoveryKey(subject),

@@ -28,7 +28,8 @@ function isListening(host: string, port: number): Promise<boolean> {
 async function localProblems(settings: Settings, { shell, paths }: Subject): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const name of SERVICES) {
-    const [host, port] = [settings[`${name}.host`], settings[`${name}.port`]];
+    const host = settings[`${name}.host`];
+    const port = settings[`${name}.port`];
     if (!(await isOwnAddress(host))) {
       const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.map((it) => it.address));
       const advice = `Set it to one of ${addresses.join(", ")}. A public address behind NAT belongs in p2p.announce.`;
@@ -46,16 +47,19 @@ async function localProblems(settings: Settings, { shell, paths }: Subject): Pro
 }
 
 function reachabilityFix(settings: Settings, { shell }: Subject, addresses: readonly string[]): Fix {
-  const [host, port, announced] = [settings["p2p.host"], settings["p2p.port"], settings["p2p.announce"]];
+  const host = settings["p2p.host"];
+  const port = settings["p2p.port"];
+  const announced = settings["p2p.announce"];
   if (announced !== "") {
     const advice = `Forward ${announced} to port ${port} and open it in the firewall, or correct p2p.announce. To announce the listening address instead, run this.`;
     return shell.andRestart(advice, shell.set("p2p.announce", ""));
   }
-  if (isLoopback(host) && !addresses.every((it) => it.includes(`/${host}/`)))
+  if (isLoopback(host) && !addresses.every((it) => it.includes(`/${host}/`))) {
     return shell.andRestart(
       `The node listens only on ${host}. Listen on all addresses.`,
       shell.set("p2p.host", "0.0.0.0"),
     );
+  }
   const advice = `Allow TCP port ${port} from these peers in every firewall. Behind NAT, forward the port and set p2p.announce. This lists the host's own rules:`;
   return fix(advice, shell.asRoot("nft list ruleset"));
 }
@@ -73,16 +77,18 @@ function dialBackFindings(
   const dialled = answers.filter((it) => it.addresses.length > 0);
   if (dialled.length === 0) {
     const isAlone = isValidator && otherValidators(overview).length === 0;
-    if (isAlone || (!isValidator && answers.length > 0))
+    if (isAlone || (!isValidator && answers.length > 0)) {
       return [skipped("No peer needs to connect to this node.")];
+    }
     const message = "Not checked, because no connected peer has tried this node's address.";
     return [
       unknown("DIAL_BACK_UNANSWERED", message, fix("Run the doctor again when a validator is connected.")),
     ];
   }
   const failed = dialled.filter((it) => !it.isReached);
-  if (failed.length === 0)
+  if (failed.length === 0) {
     return [ok(`${countOf(dialled.length, "peer")} opened a new connection to this node.`)];
+  }
   const addresses = [...new Set(failed.flatMap((it) => it.addresses))].filter(isAddress);
   const peers = failed.map((it) => labelOfKey(overview, it.key)).join(", ");
   const message = `${failed.length} of ${countOf(dialled.length, "peer")} cannot connect to this node at ${addresses.join(" or ")}: ${peers}.`;

@@ -23,8 +23,9 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
   const held = readSecretFile(paths.secret, genesis).laterSecrets.map((it) => laterSecretDigest(chain, it));
   const lacks = (digest: Digest) => !held.some((it) => equalBytes(it, digest));
   const findings: Finding[] = [];
-  if (secret !== undefined && lacks(secret.digest))
+  if (secret !== undefined && lacks(secret.digest)) {
     findings.push(critical("SECRET_OUTDATED", `${paths.secret} lacks the secret in force.`, fix(INSTALL)));
+  }
   if (next !== undefined) {
     const late = validators.filter((it) => !it.nextSecret || !equalBytes(it.nextSecret, next)).map(labelOf);
     const message = `The rotation to the ledger secret ${bytesToHex(next)} waits for ${late.join(", ")}.`;

@@ -144,8 +144,9 @@ function absenceOf(failure: Failure, { adminSocket }: HomePaths, shell: Shell): 
     const message = "The node did not send a valid report. It may run another release than this command.";
     return unknown("NODE_INCOMPATIBLE", message, shell.andRestart(""));
   }
-  if (Buffer.byteLength(adminSocket) <= SOCKET_PATH_BYTES_MAX)
+  if (Buffer.byteLength(adminSocket) <= SOCKET_PATH_BYTES_MAX) {
     return critical("NODE_STOPPED", "The node is not running, or is still starting.", shell.start);
+  }
   const message = `The node can have no admin socket, because ${shellQuote(adminSocket)} is longer than ${SOCKET_PATH_BYTES_MAX} bytes.`;
   return unknown("HOME_PATH_TOO_LONG", message, fix("Stop the node, and move its home to a shorter path."));
 }

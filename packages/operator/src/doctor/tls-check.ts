@@ -37,12 +37,14 @@ function validityProblems(
   renew: Fix,
 ): readonly Finding[] {
   const leftMs = to - now;
-  if (start > now)
+  if (start > now) {
     return [
       critical("TLS_NOT_YET_VALID", `The TLS certificate becomes valid in ${roughly(start - now)}.`, renew),
     ];
-  if (leftMs <= 0)
+  }
+  if (leftMs <= 0) {
     return [critical("TLS_EXPIRED", `The TLS certificate expired ${roughly(leftMs)} ago.`, renew)];
+  }
   if (leftMs >= limits["doctor.certificate-days"] * DAY_MS) return [];
   return [warning("TLS_EXPIRING", `The TLS certificate expires in ${roughly(leftMs)}.`, renew)];
 }
@@ -68,7 +70,7 @@ export const checkTls = withSettings((settings, subject) => {
   }
   const renew = renewal(settings, subject, leaf);
   const findings = [...validityProblems(validity, subject, renew)];
-  if (!leaf.checkPrivateKey(key))
+  if (!leaf.checkPrivateKey(key)) {
     findings.push(
       critical(
         "TLS_KEY_MISMATCH",
@@ -76,13 +78,14 @@ export const checkTls = withSettings((settings, subject) => {
         renew,
       ),
     );
+  }
   const names = namesOf(settings);
   // api.hosts also has the names of the metrics port, which needs no certificate.
   if (names.length > 0 && !names.some((it) => (isIP(it) === 0 ? leaf.checkHost(it) : leaf.checkIP(it)))) {
     const message = `The TLS certificate is for ${leaf.subjectAltName ?? leaf.subject}, but clients connect to ${names.join(", ")}.`;
     findings.push(critical("TLS_NAME_MISMATCH", message, renew));
   }
-  if (findings.length === 0 && node !== undefined && node.report.certificate !== pem)
+  if (findings.length === 0 && node !== undefined && node.report.certificate !== pem) {
     findings.push(
       warning(
         "TLS_NOT_LOADED",
@@ -90,5 +93,6 @@ export const checkTls = withSettings((settings, subject) => {
         shell.andReload(""),
       ),
     );
+  }
   return orOk(findings, `The TLS certificate expires in ${roughly(validity.to - now)}.`);
 });

@@ -40,10 +40,12 @@ const DIGEST_REQUIRED =
 
 function addRecipient(text: string, earlier: readonly Uint8Array[] = []): readonly Uint8Array[] {
   const key = recipientFromText(text);
-  if (key === undefined)
+  if (key === undefined) {
     throw new InvalidArgumentError("Expected a public key from age-keygen, such as age1….");
-  if (earlier.length === RECIPIENTS_MAX)
+  }
+  if (earlier.length === RECIPIENTS_MAX) {
     throw new InvalidArgumentError(`Name at most ${RECIPIENTS_MAX} recipients.`);
+  }
   return [...earlier, key];
 }
 

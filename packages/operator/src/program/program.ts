@@ -148,8 +148,9 @@ class Invocation {
         }
         if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) {
           loadHomeModules(this.home);
-          if (!IN_NEWEST_PROGRAM.includes(command.name()) && command.getOptionValue("upgrade") !== true)
+          if (!IN_NEWEST_PROGRAM.includes(command.name()) && command.getOptionValue("upgrade") !== true) {
             this.switchToPrevious();
+          }
         } else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
   }
@@ -208,8 +209,9 @@ class Invocation {
   private switchToPrevious(): void {
     const previous = previousProgramFor(this.home, this.io.env);
     const descriptor = previous && withoutPassphraseFile(this.args).find(namesDescriptor);
-    if (descriptor !== undefined)
+    if (descriptor !== undefined) {
       this.usageError(`this command runs in another program, which cannot read ${descriptor}. Use a file.`);
+    }
     this.switchTo(previous);
   }
 
@@ -258,8 +260,9 @@ async function init(run: Invocation, flags: InitFlags, command: Command): Promis
   const { genesis: genesisFile, ledgerSecret: secretFile, validatorKey: validatorKeyFile, peer = [] } = flags;
   const settings = settingsOf(command);
   const usesSigner = usesRemoteSigner(settings);
-  if (usesSigner && validatorKeyFile !== undefined)
+  if (usesSigner && validatorKeyFile !== undefined) {
     run.usageError("--validator-key cannot be used with --signer-socket or --signer-address.");
+  }
   const passphrase = validatorKeyFile === undefined ? run.newPassphrase(flags) : run.passphrase();
   const peers = peer.map(parsePeerFlag);
   const files = { genesisFile, secretFile, validatorKeyFile };
@@ -269,10 +272,11 @@ async function init(run: Invocation, flags: InitFlags, command: Command): Promis
 
 async function start(run: Invocation, command: Command, options: NodeOptions): Promise<void> {
   const { io } = run;
-  if (io.hasUnsafeStorage === true && command.getOptionValue("unsafeStorage") !== true)
+  if (io.hasUnsafeStorage === true && command.getOptionValue("unsafeStorage") !== true) {
     run.usageError(
       "on macOS, a power failure can damage the node's database. Run the node on Linux, or pass --unsafe-storage for a test network.",
     );
+  }
   const passphrase = () => run.requirePassphrase();
   const overrides = { flags: settingsOf(command), env: io.env };
   const previous = previousProgramFor(run.home, io.env);

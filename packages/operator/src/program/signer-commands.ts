@@ -55,10 +55,11 @@ function collectKey(text: string, keys: readonly string[] = []): readonly string
 }
 
 function signer(run: Invocation, { listen, allow, chain, ...flags }: SignerFlags): Promise<void> {
-  if (listen !== undefined && (allow === undefined || chain === undefined))
+  if (listen !== undefined && (allow === undefined || chain === undefined)) {
     run.usageError(
       "--listen needs --chain, and --allow with the key that `touchmark node signer key` prints on the node.",
     );
+  }
   if (listen === undefined && allow !== undefined) run.usageError("--allow needs --listen.");
   const log = new Log({ level: "info", format: "json", write: run.io.log ?? run.io.out, now: Date.now });
   run.io.onHangUp?.(() =>

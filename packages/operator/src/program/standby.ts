@@ -32,8 +32,9 @@ export async function serveStandbyMetrics(
     socket,
   }: IncomingMessage): Promise<readonly [status: number, type: string, text: string]> {
     const hosts = new OwnHosts(splitList(config["api.hosts"]));
-    if (!hosts.includes(hostNameOf(headers.host ?? ""), socket.localAddress))
+    if (!hosts.includes(hostNameOf(headers.host ?? ""), socket.localAddress)) {
       return [421, PLAIN, "the host name is not listed in api.hosts\n"];
+    }
     const [path = ""] = url.split("?");
     if (path === "/metrics") return [200, METRICS_TYPE, await scrape()];
     // A failing liveness probe would restart the process, which would fix nothing.

@@ -145,8 +145,9 @@ export class Supervisor {
   private async reasonToPause(error: unknown): Promise<string> {
     const code = error instanceof NodeError ? error.code : undefined;
     // A signer on the same disk resumes later, and an operator may run `verify` during the pause.
-    if (this.isResuming && (code === "SIGNER_UNAVAILABLE" || code === "STORE_LOCKED"))
+    if (this.isResuming && (code === "SIGNER_UNAVAILABLE" || code === "STORE_LOCKED")) {
       return `cannot resume yet: ${error}`;
+    }
     if (!isOutOfSpace(error)) throw error;
     // N-553: LevelDB loses whatever follows a failed append to its log, so it must really have been closed.
     await requireUnlocked(this.home.paths.chain);
@@ -172,8 +173,9 @@ export class Supervisor {
       reload: () => this.reloader.reload(),
     });
     await this.sleep(this.pauseMs);
-    while (!this.isStopping && host.disks.shortage("resume") !== undefined)
+    while (!this.isStopping && host.disks.shortage("resume") !== undefined) {
       await this.sleep(CHECK_INTERVAL_MS);
+    }
     await close();
     this.resumedAt = performance.now();
     this.isResuming = true;

@@ -52,10 +52,11 @@ async function keepOnlyCheckpoint(home: string, from: Height, certifiedTo: Heigh
   const { paths, start } = chain;
   try {
     const checkpoint = await latestCheckpoint(paths.wal, start.chain, certifiedTo);
-    if (checkpoint === undefined ? from > 0 : !isCertified(chain, checkpoint, from))
+    if (checkpoint === undefined ? from > 0 : !isCertified(chain, checkpoint, from)) {
       throw refused(
         `the backup has no checkpoint from height ${from} onwards that the validators have signed. Get another backup, or an older snapshot.`,
       );
+    }
     rmSync(paths.wal, { recursive: true });
     await createCheckpointWal(paths.wal, start.chain, checkpoint);
   } finally {
@@ -69,15 +70,17 @@ async function verifyCopy(copy: HomePaths, { backup, snapshot }: ImportOptions):
   // N-395: opening the chain executes any unflushed blocks, so that must happen before the verification.
   await (await StoppedNode.open(copy, false, {})).close();
   const summary = await verifyChain({ home, snapshot, checkSignatures: false });
-  if (summary.difference !== undefined)
+  if (summary.difference !== undefined) {
     throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
+  }
   const { from, certifiedTo } = summary;
   // Consensus trusts the outcomes after the checkpoint, and only execution confirms all of their fields.
-  if (from === undefined)
+  if (from === undefined) {
     throw refused(
       "the backup has no activation snapshot. Pass one with --snapshot, or get the export of another node. If no node has one, run `repair` with the previous release on the exporting node, and export again.",
       backup,
     );
+  }
   await keepOnlyCheckpoint(home, from, certifiedTo);
   if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot });
   return certifiedTo;
@@ -91,11 +94,12 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
   const { home, backup } = options;
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  if (existsSync(paths.signed))
+  if (existsSync(paths.signed)) {
     throw refused(
       "this home's validator key has signed messages, and its WAL may hold the only proof of a block. Run `recover quorum --retire-key` first. If that fails, create a new home with `init`.",
       home,
     );
+  }
   await requireUnlocked(paths.chain);
   const copy = homePaths(join(home, "import"));
   rmSync(copy.home, { recursive: true, force: true });
@@ -108,16 +112,18 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
       // No certificate covers the keys and addresses in tree pages, so this node builds its own.
       isWanted: (name) => /^data\/(?:chain(?!\/tree\/)|wal|snapshots|files)\//.test(name),
       check(manifest) {
-        if (manifest.chainId !== chainId)
+        if (manifest.chainId !== chainId) {
           throw invalidBackup(backup, `it belongs to the chain ${manifest.chainId}, not ${chainId}`);
+        }
       },
     });
     await migrateData(copy.chain);
     const height = await verifyCopy(copy, options);
     writeHomeVersion(copy.home, LEDGER_VERSION);
     syncTree(copy.data);
-    if (existsSync(paths.data) && readdirSync(paths.data).length > 0)
+    if (existsSync(paths.data) && readdirSync(paths.data).length > 0) {
       renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);
+    }
     rmSync(paths.data, { recursive: true, force: true });
     renameSync(copy.data, paths.data);
     syncDirectoryOf(paths.data);

@@ -98,15 +98,17 @@ function now(): Nanos {
 export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryReport> {
   const paths = homePaths(options.home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: options.home });
-  if (readGenesis(nodeLedger, paths.genesis).channel !== undefined)
+  if (readGenesis(nodeLedger, paths.genesis).channel !== undefined) {
     throw refused(
       "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
     );
+  }
   const config = readConfig({ path: paths.config, flags: {}, env: options.env ?? {} });
-  if (options.key !== undefined && usesRemoteSigner(config))
+  if (options.key !== undefined && usesRemoteSigner(config)) {
     throw refused(
       "a remote signer holds this home's key. Run the command without --key to supply the node's data. Then delete the signer's key, and continue in a new home, as after a lost disk.",
     );
+  }
   const { rules } = await loadFork(config["consensus.protocol"]);
   for (;;) {
     const node = await StoppedNode.open(paths, config["storage.history"], { ...options, rules });
@@ -123,8 +125,9 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
 
 /** N-1063: a recovery can meet the blocks of two versions. The home's record selects the program of the next run. */
 function withOtherVersion(error: unknown, { home }: HomePaths): unknown {
-  if (!(error instanceof NodeError) || !["UPGRADE_REQUIRED", "EARLIER_VERSION"].includes(error.code))
+  if (!(error instanceof NodeError) || !["UPGRADE_REQUIRED", "EARLIER_VERSION"].includes(error.code)) {
     return error;
+  }
   const version = LEDGER_VERSION + (error.code === "UPGRADE_REQUIRED" ? 1 : -1);
   writeHomeVersion(home, version);
   return refused(
@@ -161,8 +164,9 @@ class RecoveryRun {
 
   finish(): RecoveryReport {
     const { invalid } = this.shared;
-    if (invalid.size > 0)
+    if (invalid.size > 0) {
       this.report.known.push(`These files are invalid, and were ignored: ${[...invalid].join(", ")}.`);
+    }
     return this.report;
   }
 
@@ -170,12 +174,13 @@ class RecoveryRun {
     const { node, options, report } = this;
     const { key } = options;
     if (key === undefined) return await this.advanceWithoutKey();
-    if (node.height === 0 && !node.hasWal)
+    if (node.height === 0 && !node.hasWal) {
       return report.wait(
         "import",
         "This home has no blocks. Ask another operator for a file from `touchmark node recover export`, and run `touchmark node recover import --backup FILE`.",
         AGAIN,
       );
+    }
     const replica = this.replay();
     if (this.isComplete()) {
       for (const it of this.local.ballots) this.shared.addBallot(it);
@@ -188,36 +193,40 @@ class RecoveryRun {
     for (const data of [node.data, this.local.data]) this.shared.addData(data);
     const { own: operator, committee } = this.tally;
     const { n, quorum, epoch } = committee;
-    if (operator === undefined)
+    if (operator === undefined) {
       throw refused(
         `no validator of epoch ${epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer export.`,
       );
+    }
     report.known.push(
       `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${operator.name}.`,
     );
     report.known.push(
       `The highest committed block that this node can execute has height ${replica.committedHeight}.`,
     );
-    if (replica.prepared !== undefined)
+    if (replica.prepared !== undefined) {
       report.known.push(
         `Height ${replica.height} is prepared and may be final, so the recovery includes it.`,
       );
+    }
     const homeKey = await readPublicKey(this.paths.validatorKey);
     const owner = this.tally.operators.find(
       (it) =>
         equalBytes(it.key, homeKey) || it.statements.some(({ nextKey }) => equalBytes(nextKey, homeKey)),
     );
-    if (owner !== undefined && owner.index !== operator.index)
+    if (owner !== undefined && owner.index !== operator.index) {
       throw refused(
         `this home belongs to ${owner.name}, but the recovery key belongs to ${operator.name}. Check --home and --key.`,
       );
+    }
     const voter = { operator, key, homeKey };
     const decided = this.tally.withQuorum("precommit");
     if (decided !== undefined) return await this.follow(replica, decided);
     const hasStatement = operator.statements.some((it) => equalBytes(it.nextKey, homeKey));
     if (!hasStatement && !(await this.retireKey(voter, replica))) return undefined;
-    if (replica.uncertifiedEpochEnd !== undefined)
+    if (replica.uncertifiedEpochEnd !== undefined) {
       return this.certifyEpochEnd(key, replica.uncertifiedEpochEnd);
+    }
     return await this.vote(voter, replica);
   }
 
@@ -230,8 +239,9 @@ class RecoveryRun {
   private update(committee = this.tally.committee): void {
     this.tally = this.tallyOf(committee);
     for (const directory of [this.local, this.shared]) {
-      for (const it of this.tally.operators.flatMap(({ statements }) => statements))
+      for (const it of this.tally.operators.flatMap(({ statements }) => statements)) {
         directory.addStatement(it);
+      }
       for (const { ballot } of this.tally.votes) directory.addBallot(ballot);
     }
   }
@@ -299,10 +309,11 @@ class RecoveryRun {
   }
 
   private requireNoBlocksOmittedBy(position: Position): void {
-    if (this.node.hasBlocksOmittedBy(position))
+    if (this.node.hasBlocksOmittedBy(position)) {
       throw refused(
         `the manifest continues from height ${position.height - 1}, and omits blocks that this node has executed. Tell the operators, and keep this node's data as evidence. To give up those blocks, import the export of a node that lacks them.`,
       );
+    }
   }
 
   /** Returns false if the operator has not consented. */
@@ -347,8 +358,9 @@ class RecoveryRun {
     report.done.push(
       "Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.",
     );
-    if (passphrase !== undefined)
+    if (passphrase !== undefined) {
       report.done.push("The new key is encrypted. Start the node with the same passphrase.");
+    }
     return true;
   }
 
@@ -391,15 +403,17 @@ class RecoveryRun {
 
   private waitsForStatements(): boolean {
     const { selection, quorum } = this.tally;
-    if (selection.filter(Boolean).length < quorum)
+    if (selection.filter(Boolean).length < quorum) {
       this.report.wait("statements", `Wait until ${quorum} operators have retired their keys.`, AGAIN);
-    else if (selection.includes(undefined) && !this.options.withoutAbsent)
+    } else if (selection.includes(undefined) && !this.options.withoutAbsent) {
       this.report.wait(
         "statements",
         "Wait for the missing operators, because they may hold a later block.",
         "To continue without them, run this command with --without-absent.",
       );
-    else return false;
+    } else {
+      return false;
+    }
     return true;
   }
 
@@ -427,12 +441,13 @@ class RecoveryRun {
     if (this.waitsForStatements() || this.waitsForData(replica, operators)) return undefined;
     const horizon = addNanos(stopTime(selection, quorum), this.node.params.ttl);
     const remaining = horizon - now();
-    if (remaining > 0n)
+    if (remaining > 0n) {
       return this.report.wait(
         "expiry",
         `Wait ${(remaining + SECOND - 1n) / SECOND} seconds, until every transaction from before the stop has expired.`,
         AGAIN,
       );
+    }
     return {
       horizon,
       recovery: recoveryOf(this.node.start.chain, operators, selection, quorum < committee.quorum),
@@ -451,8 +466,9 @@ class RecoveryRun {
     const { voter, phases } = castRecoveryVotes(tally.voter, operator.index, manifest, tally);
     key.save(tally.set, voter);
     for (const phase of phases) this.sign(key, { phase, round, body, cut });
-    if (phases.length > 0)
+    if (phases.length > 0) {
       report.done.push(`Signed the ${phases.join(" and the ")} for the manifest in round ${round}.`);
+    }
     const certificate = this.tally.certificateOf(body);
     if (certificate === undefined) return this.reportVotes(manifest, cut);
     return await this.install(replica, cut, certificate);
@@ -474,20 +490,22 @@ class RecoveryRun {
     const isWalLost = hasSigned
       ? !node.hasWal
       : node.view.get(validators, await readPublicKey(paths.validatorKey)) !== undefined;
-    if (isWalLost)
+    if (isWalLost) {
       throw refused(
         "this home has a validator's key, but not its WAL. Create a new home, and import an export.",
       );
+    }
     this.requireNoBlocksOmittedBy(decided);
     const isReached =
       equalBytes(replica.next.parent, decided.parent) && replica.uncertifiedEpochEnd === undefined;
     if (isReached && this.waitsForData(replica, [])) return undefined;
     const block = isReached ? this.preview(replica, decided) : undefined;
     const certificate = block && this.tally.certificateOf(block.body);
-    if (block === undefined || certificate === undefined)
+    if (block === undefined || certificate === undefined) {
       throw refused(
         `this node cannot reproduce the signed manifest after height ${decided.height - 1}. Get every file of the shared directory, or import a newer export.`,
       );
+    }
     return await this.install(replica, block.cut, certificate);
   }
 
@@ -505,15 +523,17 @@ class RecoveryRun {
       `In round ${round}, this manifest has ${prevotes} prevotes and ${precommits} precommits. It needs ${quorum} of each.`,
     );
     const next = ["Share the new files, and wait until the other operators have run this command.", AGAIN];
-    if (tally.voter.prevote !== manifest || inRound.some((it) => it.manifest !== manifest))
+    if (tally.voter.prevote !== manifest || inRound.some((it) => it.manifest !== manifest)) {
       next.push(
         `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`,
       );
+    }
     const prevoted = tally.withQuorum("prevote") ?? cut;
-    if (prevoted.height <= cut.height && !equalBytes(prevoted.parent, cut.parent))
+    if (prevoted.height <= cut.height && !equalBytes(prevoted.parent, cut.parent)) {
       next.push(
         "A quorum has prevoted for a manifest that omits blocks which may be final. If no new round finishes, support it with --accept-loss.",
       );
+    }
     return report.wait("votes", ...next);
   }
 
@@ -542,10 +562,11 @@ class RecoveryRun {
     // N-64: a validator that keeps its key asks the set in its state, so it must execute the recovery block first.
     if (existsSync(paths.signed)) return "repeat";
     const homeKey = await readPublicKey(paths.validatorKey);
-    if (!keys.some((it) => equalBytes(it, homeKey)))
+    if (!keys.some((it) => equalBytes(it, homeKey))) {
       report.risks.push(
         "The manifest does not name this home's key. When the chain runs again, replace your validator's key as after a lost disk.",
       );
+    }
     report.done.push(`Installed the manifest, which ${manifest.signers.length} operators have signed.`);
     return report.wait(
       "complete",

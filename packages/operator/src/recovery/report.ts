@@ -49,12 +49,13 @@ export function findLosses(
     if (claimed === committedHeight && preparedView <= (highestPrepared?.view ?? -1)) return [];
     return `${name} claims that height ${claimed + 1} was prepared in view ${preparedView}, but nobody has supplied its certificate.`;
   });
-  if (certifiedHeight > committedHeight || executedHeight > height)
+  if (certifiedHeight > committedHeight || executedHeight > height) {
     losses.push(`Height ${proven} is committed, but the manifest omits that block.`);
-  else if (highestPrepared !== undefined && !equalBytes(highestPrepared.digest, next.parent))
+  } else if (highestPrepared !== undefined && !equalBytes(highestPrepared.digest, next.parent)) {
     losses.push(
       `Height ${highestPrepared.height} was prepared in view ${highestPrepared.view} and may be final, but the manifest omits that block.`,
     );
+  }
   return losses;
 }
 
@@ -62,9 +63,11 @@ export function findLosses(
 export function riskOf({ n, quorum, f }: Committee, survivors: number, height: number): string {
   const votersMin = survivors - (n - quorum);
   const kept = `${survivors} of ${n} operators have kept their WAL.`;
-  if (votersMin > f)
+  if (votersMin > f) {
     return `${kept} No block after height ${height} can be final, even if ${f} of them lied.`;
-  if (votersMin > 0)
+  }
+  if (votersMin > 0) {
     return `${kept} No block after height ${height} can be final, provided that they are honest and have shared their data.`;
+  }
   return `${kept} The lost validators could have finalized blocks after height ${height} by themselves. Ask every follower for its data.`;
 }

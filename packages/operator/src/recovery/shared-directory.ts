@@ -137,18 +137,21 @@ export class SharedDirectory {
 
   /** The records are decoded, but their signatures are not verified. Repeated records are returned once. */
   get data(): ChainData {
-    const [records, bodies] = [new Map<string, WalEntry>(), new Map<string, Uint8Array>()];
+    const records = new Map<string, WalEntry>();
+    const bodies = new Map<string, Uint8Array>();
     const nameOf = (bytes: Uint8Array) => bytesToHex(this.chain.hasher.sha256(bytes));
     const files = this.read("data", DATA_BYTES_MAX, (bytes) => {
       const [packedRecords, packedBodies] = (unpackList(bytes) ?? []).map(unpackList);
       const decoded = packedRecords && this.codec.decode(packedRecords, () => undefined);
-      if (packedRecords === undefined || packedBodies === undefined || decoded === undefined)
+      if (packedRecords === undefined || packedBodies === undefined || decoded === undefined) {
         return undefined;
+      }
       return isRejection(decoded) ? undefined : { packedRecords, decoded, packedBodies };
     });
     for (const { packedRecords, decoded, packedBodies } of files) {
-      for (const [i, record] of decoded.entries())
+      for (const [i, record] of decoded.entries()) {
         if (record.kind !== "checkpoint") records.set(nameOf(packedRecords[i] ?? new Uint8Array()), record);
+      }
       for (const body of packedBodies) bodies.set(nameOf(body), body);
     }
     return { records: [...records.values()], bodies: [...bodies.values()] };
@@ -195,7 +198,8 @@ export class SharedDirectory {
 
   private write(kind: string, extension: string, bytes: Uint8Array): void {
     const name = `${kind}-${bytesToHex(this.chain.hasher.sha256(bytes)).slice(0, NAME_DIGITS)}.${extension}`;
-    const [temporary, path] = [join(this.path, `.${randomUUID()}`), join(this.path, name)];
+    const temporary = join(this.path, `.${randomUUID()}`);
+    const path = join(this.path, name);
     if (readRegularFile(path, bytes.length)?.equals(bytes) === true) return;
     // An existing file could be a link to one of the operator's keys.
     writeFileSync(temporary, bytes, { flag: "wx", flush: true });

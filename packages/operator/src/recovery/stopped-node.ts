@@ -182,8 +182,9 @@ export class StoppedNode {
     for (let height = this.firstShared; height <= this.height; height = Height.of(height + 1)) {
       const archived = this.archivedAt(height);
       for (const record of archived) records.push(record);
-      if (archived.length > 0)
+      if (archived.length > 0) {
         for (const body of this.executor.store.blocks.bodies(height)) bodies.push(body);
+      }
     }
     return { records, bodies };
   }
@@ -204,10 +205,11 @@ export class StoppedNode {
   /** N-732: replays the archive from each checkpoint to the next, so that only one interval is in memory. */
   private deriveCheckpoint(): void {
     const { store } = this.executor;
-    if (store.first > 1 || store.firstLanes !== 1)
+    if (store.first > 1 || store.firstLanes !== 1) {
       throw refused(
         "--from-genesis needs the blocks and lanes from height 1, which this node lacks. Import the export of an archive node.",
       );
+    }
     const records: WalEntry[] = [];
     for (let height = store.first; height <= this.height; height = Height.of(height + 1)) {
       const archived = this.archivedAt(height);
@@ -215,10 +217,11 @@ export class StoppedNode {
       const finality = archived.find((it) => it.kind === "finality")?.finality;
       if (finality?.height !== height || finality.liveHash === undefined) continue;
       const { checkpoint, next } = this.runReplica(records.splice(0));
-      if (checkpoint?.finality.height !== height)
+      if (checkpoint?.finality.height !== height) {
         throw refused(
           `this node lacks data of height ${next.height}. Import the export of another archive node.`,
         );
+      }
       this.checkpoint = checkpoint;
       this.bodies.clear();
     }
@@ -235,10 +238,11 @@ export class StoppedNode {
   ): OfflineReplica {
     const { executor } = this;
     if (this.checkpoint === undefined && this.firstShared > 1) {
-      if (!this.fromGenesis)
+      if (!this.fromGenesis) {
         throw refused(
           "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`. If no node has a WAL, and this node has pruned nothing, add --from-genesis instead.",
         );
+      }
       this.deriveCheckpoint();
     }
     const own = this.data;

@@ -92,8 +92,9 @@ export class Tally {
     for (const { phase, round, manifest } of this.votes.filter((it) => it.operator === this.own)) {
       if (round > voter.round) voter = { ...voter, round, prevote: manifest };
       if (phase === "prevote" && round === voter.round) voter = { ...voter, prevote: manifest };
-      if (phase === "precommit" && round > (voter.lock?.round ?? NEW_VOTER.round))
+      if (phase === "precommit" && round > (voter.lock?.round ?? NEW_VOTER.round)) {
         voter = { ...voter, lock: { round, manifest } };
+      }
     }
     return voter;
   }

@@ -69,7 +69,8 @@ export class EmptyBlocks {
     // L-54: a day without a block would otherwise be an outage, which postpones the deadlines.
     const { number, max } = CHAIN_PARAMETERS.outageGap;
     this.force(parameters, number, { kind: "duration", value: max });
-    const [engine, start] = [this.startEngine(), this.now];
+    const engine = this.startEngine();
+    const start = this.now;
     const end = addNanos(start, Duration.of(DAYS_MAX * DAY));
     let due = engine.consensusState().nextTimerDue;
     while (due !== undefined && due <= end && this.timers < records * TIMERS_PER_RECORD_MAX) {
@@ -106,14 +107,16 @@ export class EmptyBlocks {
     const applied = engine.applyBlock(this.nextBlock());
     this.state.write(applied);
     this.timers += applied.receipts.length;
-    for (const { handler, cause, error } of applied.faults)
+    for (const { handler, cause, error } of applied.faults) {
       report.add("failure", `the timer ${handler} has a fault`, `timer ${bytesToHex(cause)}: ${error}`);
+    }
     for (const receipt of applied.receipts) {
       if (receipt.kind !== "timer") continue;
       const { timer, refusal, events, id } = receipt;
       const code = refusal?.code ?? events.find((it) => it.kind === "proposal.failed")?.["code"];
-      if (code !== undefined && code !== "HANDLER_FAULT")
+      if (code !== undefined && code !== "HANDLER_FAULT") {
         report.add("warning", `the timer ${timer.kind} is refused with ${code}`, `timer ${bytesToHex(id)}`);
+      }
     }
     return applied;
   }

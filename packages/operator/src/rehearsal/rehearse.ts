@@ -46,8 +46,9 @@ export async function rehearse(
   report.steps.push("Loaded the configuration and the genesis.");
   await withDataCopy(home, async (directory) => {
     const copy = homePaths(directory);
-    if (config["index.enabled"])
+    if (config["index.enabled"]) {
       await report.attempt("the search index", () => indexRecords(copy, start.chain.chainId, report));
+    }
     const store = await LevelStore.open({ path: copy.chain, sync: false, cacheEntries: true });
     try {
       await runLedger(start, store, version, report);

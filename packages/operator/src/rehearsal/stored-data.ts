@@ -82,18 +82,21 @@ export function checkRecentBlocks(store: LevelStore, latest: Height, report: Reh
   const blocks = new BlockHistory(nodeLedger, store);
   const envelope = envelopeSchema(nodeLedger.registry);
   const first = Math.max(firstStoredHeight(store), latest - RECENT_BLOCKS_MAX + 1);
-  let [height, transactions] = [latest, 0];
+  let height = latest;
+  let transactions = 0;
   try {
     for (; height >= first && transactions < RECENT_TRANSACTIONS_MAX; height = Height.of(height - 1)) {
       reportProgress("Reading recent blocks", latest - height);
       for (const body of blocks.bodies(height)) {
         transactions++;
         const transaction = decodeTransaction(envelope, nativeHasher, body);
-        if (isRejection(transaction))
+        if (isRejection(transaction)) {
           report.add("failure", "a transaction does not decode", `height ${height}`);
-        else
-          for (const it of retiredAmong(transaction.ops))
+        } else {
+          for (const it of retiredAmong(transaction.ops)) {
             report.add("warning", `clients still send the retired operation ${it}`, `height ${height}`);
+          }
+        }
       }
       // Reading a receipt decodes its events.
       for (const _ of blocks.receipts(height));
@@ -109,8 +112,9 @@ export function checkApprovalRequests(store: Reader, now: Nanos, report: Rehears
   for (const [id, { status, until, operations }] of readAll(store, approvalRequests)) {
     const ops = status === "PENDING" && until >= now ? decode(schema, operations) : [];
     const refused = isRejection(ops) ? ["an operation that does not decode"] : retiredAmong(ops);
-    for (const it of refused)
+    for (const it of refused) {
       report.add("warning", `a request for ${it} can no longer be approved`, idToText("aprq", id));
+    }
   }
 }
 
@@ -134,10 +138,12 @@ export function checkParameters(
     const parameter = catalog.parameter(name);
     const stored = state.get(parameters, parameter.number);
     const old = before.get(parameter.number);
-    if (old !== undefined && old.value !== stored?.value)
+    if (old !== undefined && old.value !== stored?.value) {
       report.add("warning", `the activation changes ${name}`, `from ${textOf(old)} to ${textOf(stored)}`);
-    if (stored !== undefined && !isParameterValue(parameter, stored, hasFastPeriods(state)))
+    }
+    if (stored !== undefined && !isParameterValue(parameter, stored, hasFastPeriods(state))) {
       report.add("failure", `the parameter ${name} is outside its bounds`, `it is ${textOf(stored)}`);
+    }
   }
   const conflict = findParameterConflict(catalog, current);
   if (conflict !== undefined) report.add("failure", "the parameters violate a constraint", conflict.name);
@@ -157,11 +163,12 @@ export function checkProposals(store: Reader, chain: Chain, now: Nanos, report: 
     const request = { ledger: nodeLedger, chain, sender, for: undefined, ops, now, validFor };
     const preview = previewOperations(store, request);
     const code = preview.kind === "refused" ? preview.refusal.code : undefined;
-    if (code !== undefined && !SENDER_CODES.includes(code))
+    if (code !== undefined && !SENDER_CODES.includes(code)) {
       report.add(
         "warning",
         `an open proposal of ${action.kind} would fail with ${code}`,
         idToText("prop", id),
       );
+    }
   }
 }

@@ -43,8 +43,9 @@ export async function connectToPeers(
     transport.admit(peers);
     const request = () => Promise.reject(new Error("this node is being repaired"));
     await transport.start({ frame: ignore, request, peerUp: ignore, peerDown: ignore });
-    for (let ms = 0; ms < CONNECT_TIMEOUT_MS && transport.peers.length < peers.length; ms += POLL_MS)
+    for (let ms = 0; ms < CONNECT_TIMEOUT_MS && transport.peers.length < peers.length; ms += POLL_MS) {
       await setTimeout(POLL_MS);
+    }
   } catch (error) {
     await close();
     throw error;

@@ -50,8 +50,9 @@ export class HistoryPeers {
       const items = await download(this.connections, from, part, height);
       const ms = performance.now() - startedAt;
       const value = items && accept(items);
-      if (value === undefined || ms > SLOW_MS)
+      if (value === undefined || ms > SLOW_MS) {
         this.wastedMs.set(bytesToKey(from), wastedBy(from) + Math.max(ms, SLOW_MS));
+      }
       if (value !== undefined) return { value, from };
     }
     return undefined;
@@ -68,7 +69,7 @@ export class HistoryPeers {
 
 async function download(connections: PeerConnections, peer: PeerKey, part: HistoryPart, height: Height) {
   let items: readonly Uint8Array[] = [];
-  for (let bytes = 0; bytes <= PART_BYTES_MAX && items.length <= HISTORY_ITEMS_MAX; ) {
+  for (let bytes = 0; bytes <= PART_BYTES_MAX && items.length <= HISTORY_ITEMS_MAX;) {
     const response = await connections.request(
       peer,
       encode(historyRequest, { part, height, from: items.length }),

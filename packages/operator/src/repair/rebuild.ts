@@ -153,8 +153,9 @@ export class Rebuild {
     const found = await this.find(height);
     if (found === undefined) return false;
     const accept = (it: BlockResults | undefined) => {
-      if (it?.outcome.height !== height || !equalKeyLists(it.outcome.validators, validators))
+      if (it?.outcome.height !== height || !equalKeyLists(it.outcome.validators, validators)) {
         return undefined;
+      }
       const encoded = headers.encode(it);
       return headers.check(found.block, it, encoded) === undefined ? { ...it, ...encoded } : undefined;
     };
@@ -178,8 +179,9 @@ export class Rebuild {
   }
 
   private suspect(fetched: Fetched<unknown> | undefined): void {
-    if (fetched !== undefined && !this.suspects.some((it) => equalBytes(it, fetched.from)))
+    if (fetched !== undefined && !this.suspects.some((it) => equalBytes(it, fetched.from))) {
       this.suspects.push(fetched.from);
+    }
   }
 
   private fetchBlock(height: Height): Promise<Fetched<BlockRecord> | undefined> {
@@ -265,7 +267,8 @@ function setsAfter({ validators, nextValidators }: OutcomeRecord): readonly (rea
 }
 
 function decodeResults([first, second, ...rest]: readonly Uint8Array[]): BlockResults | undefined {
-  const [outcome, head] = [decodeItem(outcomeRecord, first), decodeItem(ledgerHead.value, second)];
+  const outcome = decodeItem(outcomeRecord, first);
+  const head = decodeItem(ledgerHead.value, second);
   const schema = receiptSchema(nodeLedger);
   return outcome && head && { outcome, head, receipts: rest.flatMap((it) => decodeItem(schema, it) ?? []) };
 }

@@ -63,8 +63,9 @@ export async function repairChain(options: RepairOptions): Promise<RepairResult>
     const result = await rebuild(paths, directory, { old, peers }, options);
     // A node that has run since the start may have truncated the WAL above the rebuilt height.
     await requireUnlocked(paths.chain);
-    if (readManifestName(paths.chain) !== manifestName)
+    if (readManifestName(paths.chain) !== manifestName) {
       throw new NodeError("STORE_LOCKED", { at: paths.chain, detail: "it was opened during the repair" });
+    }
     // N-1063: the record may already name the next version.
     writeHomeVersion(options.home, LEDGER_VERSION);
     discardImport(paths.chain);

@@ -68,8 +68,9 @@ export class SalvagedChain implements RecordSource {
       let marker: EntryVersion | undefined;
       for (const versions of salvageFiles(path)) {
         chain.keepNewest(versions);
-        for (const it of versions)
+        for (const it of versions) {
           if (equalBytes(it.key, FORMAT_KEY) && it.sequence >= (marker?.sequence ?? 0)) marker = it;
+        }
       }
       // N-1045: the records of another format would look damaged. The marker itself may be lost.
       if (marker?.value !== undefined) requireFormat(decodeMarker(marker.value, path), path);
@@ -123,12 +124,13 @@ export class SalvagedChain implements RecordSource {
 
   /** The intact entries of the link index, file by file. A link is never changed or deleted. */
   *links(): Iterable<readonly Write[]> {
-    for (const versions of salvageFiles(this.path))
+    for (const versions of salvageFiles(this.path)) {
       yield versions.flatMap(({ key, value: stored }) => {
         const isLink = key.length > NUMBER_BYTES && numberOfKey(key) === tables.links.number;
         const value = isLink && stored && unlessDamaged(() => checkedValue(key, stored, this.path));
         return value ? { key, value } : [];
       });
+    }
   }
 
   async close(): Promise<void> {

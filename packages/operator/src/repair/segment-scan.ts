@@ -25,7 +25,7 @@ export function* scanLog(chainPath: string, log: LogName): Iterable<ScannedHeigh
   const segments = listSegments(localDisk, chainPath, log);
   for (const segment of withProgress(`Scanning the files of ${log}`, segments, segments.length)) {
     const bytes = readFileSync(segmentPath(chainPath, log, segment));
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const height = heightAt(bytes, at, log);
       if (height === undefined) {
         at++;
@@ -58,7 +58,7 @@ function heightAt(bytes: Uint8Array, at: number, log: LogName): Height | undefin
 /** The start of each record of a height, and the end of the last one. */
 function recordOffsets(bytes: Uint8Array, start: number, height: Height): readonly number[] {
   const offsets = [start];
-  for (let [at, empty] = [start, 0]; empty <= EMPTY_RECORDS_MAX; ) {
+  for (let [at, empty] = [start, 0]; empty <= EMPTY_RECORDS_MAX;) {
     const isPresent = readFrame(bytes, at, checksumSeed(height, offsets.length - 1)) !== undefined;
     [at, empty] = isPresent ? [frameEnd(bytes, at), 0] : [at, empty + 1];
     offsets.push(at);

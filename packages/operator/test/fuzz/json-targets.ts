@@ -112,7 +112,7 @@ const events: Target = {
     const parser = new SseParser();
     let isAccepted = false;
     try {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const end = at + prng.between(1, 90);
         for (const { id, data } of parser.push(bytes.slice(at, end))) {
           parseCursor(id ?? "");

@@ -139,7 +139,7 @@ const frames: Target = {
   accepts(bytes, prng) {
     const reader = new FrameReader();
     let acceptedBytes = 0;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = at + prng.between(1, 90);
       reader.push(bytes.slice(at, end));
       at = end;

@@ -122,12 +122,14 @@ export class Authenticator {
 
   /** N-165: Exchanges a signed challenge for a token. `host` must be one of this node's names (N-140). */
   signIn({ challenge, key, signature }: TokenRequest, node: NodeIdentity, host: string): TokenResponse {
-    if (this.open(challenge)?.kind !== "challenge" || this.used.has(bytesToKey(challenge)))
+    if (this.open(challenge)?.kind !== "challenge" || this.used.has(bytesToKey(challenge))) {
       throw new Problem("CHALLENGE_INVALID");
+    }
     const message = signInDigest(nativeHasher, { ...node, challenge }, host);
     // The signature is checked first, so that only the key's holder learns why the key is denied.
-    if (!nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature }))
+    if (!nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature })) {
       throw new Problem("SIGN_IN_SIGNATURE", `This node expects a signature for the host name ${host}.`);
+    }
     const caller = this.resolveKey(key);
     if (isRejection(caller)) throw new Problem("SIGN_IN_DENIED", DENIALS[caller.code]);
     const { participant } = caller;
@@ -156,8 +158,9 @@ export class Authenticator {
   /** N-100: all keys of a participant share one budget. Accounts that anyone can open have their own group. */
   payerOf(authorization: string | undefined, address: string): Payer {
     const caller = this.callerOf(authorization);
-    if (!("participant" in caller))
+    if (!("participant" in caller)) {
       return { group: caller === OPERATOR ? "member" : "anonymous", id: address };
+    }
     const { state } = this;
     const company = state.get(managedAccounts, caller.participant)?.company;
     const staff = company && state.get(delegations, { from: company, to: caller.participant })?.staff;
@@ -179,10 +182,11 @@ export class Authenticator {
   private callerOf(authorization: string | undefined): Caller | Problem {
     if (authorization === undefined || this.access === "public") return ANONYMOUS;
     const text = BEARER.exec(authorization)?.[1] ?? "";
-    if (text.startsWith(API_KEY_PREFIX))
+    if (text.startsWith(API_KEY_PREFIX)) {
       return this.apiKeys.has(apiKeyDigest(text))
         ? OPERATOR
         : new Problem("API_KEY_INVALID", "", ASK_FOR_TOKEN);
+    }
     const bytes = hexToBytes(text);
     const claim = bytes && this.open(bytes);
     if (claim?.kind !== "token") return new Problem("TOKEN_INVALID", "", ASK_FOR_TOKEN);
@@ -217,8 +221,9 @@ export class Authenticator {
       else this.usedByKey.set(entry.key, remaining);
     }
     const signIns = this.usedByKey.get(key) ?? 0;
-    if (signIns >= SIGN_INS_PER_KEY_MAX)
+    if (signIns >= SIGN_INS_PER_KEY_MAX) {
       throw new Problem("RATE_LIMITED", "This key signs in too often. Reuse its token.", RETRY_AFTER);
+    }
     this.usedByKey.set(key, signIns + 1);
     this.used.set(challenge, { key, forgetAt: after(CHALLENGE_LIFETIME_MS) });
   }

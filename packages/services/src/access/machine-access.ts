@@ -133,8 +133,9 @@ export function machineCanRead<K, V>(
 
 /** Tasks read the ids of new records from these events. */
 export function machineCanReadEvent(machine: MachineReader, event: Named): boolean {
-  if (isEvent(event, "unit.made", "batch.made"))
+  if (isEvent(event, "unit.made", "batch.made")) {
     return event.job !== undefined && canReadExisting(machine, jobs, event.job);
+  }
   if (isEvent(event, "file.registered")) return isOwnFile(machine, machine.state.get(files, event.file));
   return isEvent(event, "file.requested") && canReadExisting(machine, fileRequests, event.request);
 }

@@ -106,8 +106,9 @@ export class Viewer {
   /** N-174: whether a list or search may show the record, and so reveal its id. */
   canList<K, V>(entity: Entity<K, V>, key: K, value: V | undefined): boolean {
     const { machine } = this;
-    if (machine && this.isMachineOn(routeOf(entity)) && machineCanRead(machine, entity, key, value))
+    if (machine && this.isMachineOn(routeOf(entity)) && machineCanRead(machine, entity, key, value)) {
       return true;
+    }
     return this.canSee(entity.visibility, { key, value }, (it) => it.reads.includes(entity.name));
   }
 
@@ -186,8 +187,9 @@ export class Viewer {
   requireNotifier(participant: Id<"acct">, registrar: Id<"acct">): void {
     this.requireSelf(registrar);
     const granted = this.present.state.get(notifiers, participant);
-    if (granted === undefined || !equalBytes(granted, registrar) || this.isSuspended())
+    if (granted === undefined || !equalBytes(granted, registrar) || this.isSuspended()) {
       throw new Problem("ACCESS_DENIED");
+    }
   }
 
   /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */
@@ -217,7 +219,8 @@ export class Viewer {
 
   private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject, isInRole?: RoleTest): boolean {
     if (this.seesEverything || visibility === "public") return true;
-    const [id, { state }] = [this.participant, this.present];
+    const id = this.participant;
+    const { state } = this.present;
     if (id === undefined) return audienceOf(visibility, state, subject) === "public";
     const now = this.present.now();
     const member: Member = {

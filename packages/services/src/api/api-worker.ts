@@ -63,10 +63,11 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
       onFailure,
     });
     server.setApiKeys(apiKeys);
-    if (index !== undefined)
+    if (index !== undefined) {
       server.metrics.sampledGauge("index_lag_blocks", "Final blocks that the index has not applied", () =>
         Math.max(0, server.finality.finalHeight - indexedHeight),
       );
+    }
     lowerThreadPriority();
     const metricsServer = await startMetricsServer({
       ...(config.clientTimePercent && { clientTimePercent: config.clientTimePercent }),

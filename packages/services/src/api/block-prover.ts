@@ -107,8 +107,9 @@ export class BlockProver {
       const first = header.height === from ? firstReceipt : 0;
       const digests = this.digestsAt(header.height);
       const receiptCount = digests.length / DIGEST_BYTES;
-      if (first > 0 && first >= receiptCount)
+      if (first > 0 && first >= receiptCount) {
         throw new Problem("PARAMETER_INVALID", `Invalid receipt. The block has ${receiptCount} receipts.`);
+      }
       const receipts = budget.take(this.chain.receipts(header.height, first));
       const included = addReceipts(page, receipts, this.saltsAt(header.height), viewer);
       if (included === 0 && receiptCount > 0) break;

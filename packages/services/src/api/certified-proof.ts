@@ -32,11 +32,12 @@ export async function certifiedProofs(
 
     const finality = await tracker.certificate(height);
     // The certificate of a later height signs a different state root, so it cannot verify these proofs.
-    if (finality !== undefined && proofs.every((it) => it.height === finality.height))
+    if (finality !== undefined && proofs.every((it) => it.height === finality.height)) {
       // One certificate can release many requests at once.
       return await inTurn("api", () =>
         proofs.map((proof, at) => ({ key: must(keys[at], "a key"), ...proof, finality })),
       );
+    }
   }
   throw new Problem("PROOF_PENDING", "", RETRY_AFTER);
 }

@@ -12,8 +12,9 @@ export function encryptedCursors<T>({ chain, salts }: Service, schema: Schema<T>
     read(text: string | undefined): T | undefined {
       if (text === undefined) return undefined;
       const cursor = decode(schema, Buffer.from(decrypt(text), "hex"));
-      if (isRejection(cursor))
+      if (isRejection(cursor)) {
         throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+      }
       return cursor;
     },
   };

@@ -64,8 +64,9 @@ interface Source {
 
 /** Whether the viewer may follow the private links from one record to the entities of a list. */
 function mayFollowAll(viewer: Viewer, list: LinkedEntity, from: LinkedEntity, id: EntityId, record: unknown) {
-  if (listAudienceOf(from.visibility) === undefined || listAudienceOf(list.visibility) !== undefined)
+  if (listAudienceOf(from.visibility) === undefined || listAudienceOf(list.visibility) !== undefined) {
     return viewer.isPartyTo(from, id, record);
+  }
   // The pages of a design's orders, or of a file's requests, would let one maker count those of the others.
   return from.idKind === "file" && viewer.canSeeEntry(fileRequestCounts, toId("file", id), undefined);
 }
@@ -83,8 +84,9 @@ function sourceOf(
 ): Source {
   if (text === undefined) return { links: undefined, mentions: undefined };
   const parsed = fromBech32m(text);
-  if (isRejection(parsed) || parsed.bytes.length !== ID_BYTES)
+  if (isRejection(parsed) || parsed.bytes.length !== ID_BYTES) {
     throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
+  }
   const of = parsed.bytes;
   const everyLink = { of, audiences: LINK_AUDIENCES };
   if (viewer.seesEverything || viewer.is(of)) return { links: everyLink, mentions: undefined };
@@ -100,8 +102,9 @@ function sourceOf(
   const record = from && chain.view.get(from, toId(from.idKind, of));
   // An account's shared links also lead to its private designs, which their pages would count.
   if (from === undefined || record === undefined) return scan;
-  if (mayFollowAll(viewer, entity, from, toId(from.idKind, of), record))
+  if (mayFollowAll(viewer, entity, from, toId(from.idKind, of), record)) {
     return { links: everyLink, mentions: undefined };
+  }
   return listAudienceOf(entity.visibility) === undefined ? scan : sharedLinks;
 }
 
@@ -176,10 +179,11 @@ async function candidatePage(
   query: PageQuery,
 ): Promise<EntityPage> {
   const { chain, index } = service;
-  if (links !== undefined)
+  if (links !== undefined) {
     return await pageOfIds(chain, entity, query, (range) =>
       inTurn("storage", () => chain.linked({ ...links, kind: entity.linkIndex }, range)),
     );
+  }
   const kind = entity.idKind;
   // PT-1: parts share these keyspaces. In a scan they would fill the pages, which would also count them.
   if (index !== undefined && (kind === "dsgn" || kind === "vers")) {
@@ -218,7 +222,8 @@ function readPage<T>(
 function idFromCursor<K extends EntityId>(entity: Pick<Keyspace<K, unknown>, "key">, after: string): K {
   const bytes = hexToBytes(after);
   const id = bytes && decode(entity.key, bytes);
-  if (id === undefined || isRejection(id))
+  if (id === undefined || isRejection(id)) {
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+  }
   return id;
 }

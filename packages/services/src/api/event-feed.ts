@@ -25,7 +25,8 @@ export interface Cursor {
 
 export function cursorFromText(text: string): Cursor {
   const match = CURSOR_PATTERN.exec(text);
-  const [height, index] = [Number(match?.[1]), Number(match?.[2])];
+  const height = Number(match?.[1]);
+  const index = Number(match?.[2]);
   if (Height.is(height) && index <= INDEX_MAX) return { height, index };
   throw new Problem("PARAMETER_INVALID", "Use a cursor of the form height.index from an earlier response.");
 }
@@ -174,10 +175,12 @@ export class EventFeed {
     if (index > count) throw new Problem("CURSOR_AHEAD");
     const clients = [...this.subscribers].map((it) => it.options);
     const fromAddress = clients.filter((it) => it.address === address).length;
-    if (fromAddress >= limits.subscribersPerClient)
+    if (fromAddress >= limits.subscribersPerClient) {
       throw new Problem("TOO_MANY_REQUESTS", "This address has too many event subscriptions.", RETRY_AFTER);
-    if (clients.filter((it) => it.payer.group === payer.group).length >= limits.subscribers)
+    }
+    if (clients.filter((it) => it.payer.group === payer.group).length >= limits.subscribers) {
       throw new Problem("TOO_MANY_SUBSCRIBERS", "", RETRY_AFTER);
+    }
   }
 
   open(response: FeedSink, cursor: Cursor, client: FeedClient): void {

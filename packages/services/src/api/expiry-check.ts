@@ -63,8 +63,9 @@ export class ExpiryCheck {
     ) {
       const { horizon, transactions } = this.block(height);
       this.charge(1 + transactions.length);
-      for (const { txid } of transactions)
+      for (const { txid } of transactions) {
         if (equalBytes(txid, wanted)) throw this.damage(`the index lacks transaction ${bytesToHex(txid)}`);
+      }
       parts.push(new Uint8Array(Uint32Array.from(transactions, (it) => prefixOf(it.txid)).buffer));
       until = horizon;
     }
@@ -100,7 +101,8 @@ export class ExpiryCheck {
 }
 
 function includes(sorted: Uint32Array, value: number): boolean {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((sorted[middle] ?? 0) < value) low = middle + 1;

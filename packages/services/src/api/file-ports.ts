@@ -53,9 +53,11 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker, link
       const { horizon = Nanos.min } = finality;
       let largest: { id: Id<"file">; size: number }[] = [];
       for await (const page of pagesOf(chain, files)) {
-        for (const { id, record } of page)
-          if (names.has(nameOf(record)) && uploadStage(view, record, horizon) === "overdue")
+        for (const { id, record } of page) {
+          if (names.has(nameOf(record)) && uploadStage(view, record, horizon) === "overdue") {
             largest.push({ id, size: record.size });
+          }
+        }
         largest = largest.sort((a, b) => b.size - a.size).slice(0, PAGE_SIZE);
       }
       link.reportMissingFiles(largest.map((it) => it.id));

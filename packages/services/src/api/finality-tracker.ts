@@ -114,8 +114,9 @@ export class FinalityTracker {
   /** The horizon of the final height. Undefined at genesis. */
   get horizon(): Nanos | undefined {
     const height = this.finalHeight;
-    if (this.cachedHorizon?.height !== height)
+    if (this.cachedHorizon?.height !== height) {
       this.cachedHorizon = { height, horizon: this.chain.block(height)?.horizon };
+    }
     return this.cachedHorizon.horizon;
   }
 
@@ -129,8 +130,9 @@ export class FinalityTracker {
     const { first } = this.chain;
     if (first === 1) return undefined;
     // Each transaction of a batch can ask for this, and the block may be large.
-    if (this.firstHorizon?.height !== first || this.firstHorizon.horizon === undefined)
+    if (this.firstHorizon?.height !== first || this.firstHorizon.horizon === undefined) {
       this.firstHorizon = { height: first, horizon: this.chain.block(first)?.horizon };
+    }
     return this.firstHorizon.horizon ?? this.horizon;
   }
 
@@ -210,7 +212,8 @@ export class FinalityTracker {
     if (awaited.length === 0) return;
     const isBulkRead = awaited.length * BULK_READ_RATIO >= transactions.length;
     const statuses = isBulkRead ? chain.transactionReceipts(height).filter((_, at) => isAwaited[at]) : [];
-    for (const [at, { txid }] of awaited.entries())
+    for (const [at, { txid }] of awaited.entries()) {
       waiters.resolve(txid, { kind: "final", height, status: statuses[at] });
+    }
   }
 }

@@ -32,8 +32,9 @@ function summaryOf(
   countDecoded(body.length);
   const transaction = service.decode(body);
   // N-175: the signed transaction is for the sender only.
-  if (transaction === undefined || !(viewer.seesEverything || viewer.isSenderOf(transaction)))
+  if (transaction === undefined || !(viewer.seesEverything || viewer.isSenderOf(transaction))) {
     return [{ ...common, participant: undefined, operations: [] }];
+  }
   const participant = transaction.for ?? holderOfKey(chain.view, transaction.sender);
   return [{ ...common, participant, operations: transaction.ops.map((it) => it.kind) }];
 }

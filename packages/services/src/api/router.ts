@@ -100,11 +100,12 @@ export function parseParameters<P extends Parameters>(
   for (const [name, parameter] of Object.entries<Parameter<unknown>>(parameters ?? {})) {
     const text = texts.get(name);
     const value = text === undefined ? parameter.defaultValue : parameter.read(text);
-    if (value === undefined && (text !== undefined || parameter.isRequired))
+    if (value === undefined && (text !== undefined || parameter.isRequired)) {
       throw new Problem(
         "PARAMETER_INVALID",
         parameter.invalidText ?? `Invalid ${name}. ${parameter.description}`,
       );
+    }
     values[name] = value;
   }
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: each value comes from the parser of the same name

@@ -262,8 +262,9 @@ export class ApiServer {
           this.admit(route, request, done);
         },
         handler: async (request, reply) => {
-          if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path))
+          if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path)) {
             await this.awaitReplay();
+          }
           await this.schedule(request.payer, request.body?.length ?? 0, () =>
             this.handle(route, request, reply),
           );
@@ -311,11 +312,13 @@ export class ApiServer {
     const isBounded = !("transfer-encoding" in headers) && bytes <= this.service.limits.bodyBytesPerClient;
     const close = () => void reply.header("connection", "close");
     // A request for a foreign host has no origin. Pipelined requests have no socket, and would fill the queue.
-    if (!isBounded || origin === undefined || reply.raw.socket === null) close();
-    else
+    if (!isBounded || origin === undefined || reply.raw.socket === null) {
+      close();
+    } else {
       await this.schedule(request.payer ?? this.payerOf(request), bytes, () => Promise.resolve()).catch(
         close,
       );
+    }
   }
 
   /** N-490: precedes every check that depends on the route, so that all denials look the same. */
@@ -328,8 +331,9 @@ export class ApiServer {
   private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
     const { chainId } = this.service.salts;
     const expected = request.headers[CHAIN_HEADER] ?? chainId;
-    if (expected !== chainId)
+    if (expected !== chainId) {
       throw new Problem("CHAIN_MISMATCH", `${request.headers.host} serves ${chainId}, not ${expected}.`);
+    }
     request.payer = this.payerOf(request, route);
     this.acquireSlot(route, request, request.origin.source);
     done();
@@ -369,7 +373,8 @@ export class ApiServer {
       range: headers.range,
       accept: headers.accept,
     };
-    const [path, query] = [parameterTexts(request.params), parameterTexts(request.query)];
+    const path = parameterTexts(request.params);
+    const query = parameterTexts(request.query);
     const run = () => route.run(this.service, { path, query, body, client });
     // N-100: a submission that waits for finality holds only its body, which its request slot has counted.
     const result = await (isSubmission ? run() : inTurn("handler", run));
@@ -378,8 +383,9 @@ export class ApiServer {
       route.visibility === "filtered" &&
       this.service.access === "members" &&
       client.caller.kind === "anonymous"
-    )
+    ) {
       reply.headers(ASK_FOR_TOKEN);
+    }
     if (result.kind === "json") {
       sendText(reply, result.status, "application/json", JSON.stringify(result.json));
       return;
@@ -399,8 +405,9 @@ export class ApiServer {
       return;
     }
     // The reply holds the CORS headers.
-    for (const [name, value] of Object.entries(reply.getHeaders()))
+    for (const [name, value] of Object.entries(reply.getHeaders())) {
       if (value !== undefined) response.setHeader(name, value);
+    }
     response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS });
     if (!result.defersHead) response.flushHeaders();
     await result.start(response, this.http.reportError);

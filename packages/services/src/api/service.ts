@@ -159,8 +159,9 @@ export class Service {
         validUntil !== undefined &&
         this.finality.isPast(validUntil)
       ) {
-        if (this.finality.coversValidity(validUntil))
+        if (this.finality.coversValidity(validUntil)) {
           return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid, validUntil);
+        }
         return this.rejectionOf(txid, validUntil, "OUTCOME_PRUNED");
       }
       return this.rejectionOf(txid, validUntil, admission.code);
@@ -178,9 +179,11 @@ export class Service {
 
   private async admit(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
     const admissions = pending.length === 0 ? [] : await this.link.submit(pending, address);
-    for (const [at, { bytes }] of pending.entries())
-      if (admissions[at]?.status === "rejected")
+    for (const [at, { bytes }] of pending.entries()) {
+      if (admissions[at]?.status === "rejected") {
         currentCharge()?.(REJECTED_MS.transaction + REJECTED_MS.byte * bytes.length);
+      }
+    }
     return pending.map((it, at) => this.resultOf(it, admissions[at]));
   }
 

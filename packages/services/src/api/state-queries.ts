@@ -48,8 +48,9 @@ export async function entryPage<K, V>(
 ): Promise<EntryPage<K, V>> {
   const start = storeKeyPrefix(space);
   const afterKey = after === undefined ? undefined : hexToBytes(after);
-  if (after !== undefined && afterKey === undefined)
+  if (after !== undefined && afterKey === undefined) {
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+  }
   const prefix = concatBytes(start, keyPrefix);
   const scanned = Math.min(limit + 1, Math.ceil(SCAN_BYTES_MAX / space.value.maxBytes));
   // Decoding comes last, so that a request that waits for its next scan holds little of the heap.
@@ -58,12 +59,13 @@ export async function entryPage<K, V>(
     id: decodeStored(space.key, key, space.name),
     record: decodeStored(space.value, value, space.name),
   });
-  for (let [last, bytes] = [afterKey, 0]; ; ) {
+  for (let [last, bytes] = [afterKey, 0]; ;) {
     const range = { prefix, after: last && concatBytes(start, last), limit: scanned };
     const found = await inTurn("storage", () => chain.entries(range));
     for (const { key, value } of found) {
-      if (entries.length === limit || bytes >= PAGE_BYTES)
+      if (entries.length === limit || bytes >= PAGE_BYTES) {
         return { items: entries.map(decoded), next: last && bytesToHex(last) };
+      }
       last = key.subarray(start.length);
       bytes += value.length;
       entries.push({ key: last, value });

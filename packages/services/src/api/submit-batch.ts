@@ -24,7 +24,7 @@ export function packTransactions(transactions: readonly HashedTransaction[]): Ui
 export function unpackTransactions(packed: Uint8Array): readonly HashedTransaction[] {
   const lengths = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
   const transactions: HashedTransaction[] = [];
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const start = at + HEADER_BYTES;
     const txid = toTxid(copyBytes(packed, at + LENGTH_BYTES, start));
     at = start + lengths.getUint32(at);

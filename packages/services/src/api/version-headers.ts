@@ -21,8 +21,9 @@ export class VersionHeaders {
     if (height !== this.height) this.readSchedule();
     this.height = height;
     reply.header(LEDGER_VERSION_HEADER, LEDGER_VERSION);
-    if (this.upgradeTime !== undefined)
+    if (this.upgradeTime !== undefined) {
       reply.header(UPGRADE_HEADER, Math.max(0, Number((this.upgradeTime - wallClock()) / SECOND)));
+    }
   }
 
   private readSchedule(): void {

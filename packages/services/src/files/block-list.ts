@@ -13,8 +13,9 @@ export class BlockList {
   constructor(path: string) {
     const lines = existsSync(path) ? readFileSync(path, "utf8").split(/\s+/) : [];
     const invalid = lines.find((it) => it !== "" && !DIGEST.test(it));
-    if (invalid !== undefined)
+    if (invalid !== undefined) {
       throw new NodeError("CONFIG_INVALID", { at: path, detail: `expected 64 hex digits, got ${invalid}` });
+    }
     this.path = path;
     this.digests = new Set(lines.filter((it) => it !== ""));
   }

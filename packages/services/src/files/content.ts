@@ -56,7 +56,8 @@ export async function* verified(content: Content, chunks: Chunks): Chunks {
     if (size < content.size) yield chunk;
     else last ??= chunk;
   }
-  if (size !== content.size || !equalBytes(hash.digest(), content.digest))
+  if (size !== content.size || !equalBytes(hash.digest(), content.digest)) {
     throw new ContentMismatch(nameOf(content));
+  }
   if (last !== undefined) yield last;
 }

@@ -35,8 +35,9 @@ export class PartialFiles {
   async append(name: string, bytes: Uint8Array): Promise<number> {
     countBuffer(bytes);
     await mkdir(this.root, OWNER_ONLY_DIRECTORY);
-    if (!hasReserve(this.root, this.freeBytesMin + bytes.length))
+    if (!hasReserve(this.root, this.freeBytesMin + bytes.length)) {
       throw new DiskFull(`the free space in ${this.root} is below files.min-free-mib`);
+    }
     const handle = await open(this.pathOf(name), "a", 0o600);
     try {
       await handle.appendFile(bytes);

@@ -112,11 +112,12 @@ export class Changes {
       [...this.counts].map(([kind, total]) => ({ kind, total })),
       "ON CONFLICT (kind) DO UPDATE SET total = event_counts.total + excluded.total",
     );
-    for (const [statement, ...parameters] of this.dependants.values())
+    for (const [statement, ...parameters] of this.dependants.values()) {
       for (const row of await sql.query(statement, parameters)) {
         const kind = textIn(row, "kind");
         this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
       }
+    }
     const { found, missing } = this.readRecords(state);
     await writeRecords(strings, state, found, missing);
     const metadata = found

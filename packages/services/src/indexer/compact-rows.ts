@@ -33,7 +33,7 @@ export class Strings {
     const { sql, numbers } = this;
     if (numbers.size > CACHED_STRINGS_MAX) numbers.clear();
     const pending: [row: CompactRow, column: string][] = [];
-    for (const column of columns)
+    for (const column of columns) {
       for (const row of rows) {
         const text = row[column];
         if (text === undefined) continue;
@@ -41,6 +41,7 @@ export class Strings {
         if (known === undefined) pending.push([row, column]);
         else row[column] = known;
       }
+    }
     const missing = await this.load([...new Set(pending.map(([row, column]) => row[column]))]);
     if (missing.length > 0) {
       const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM strings");
@@ -65,8 +66,9 @@ export class Strings {
       this.sql,
       "SELECT number, value FROM strings WHERE value IN (?)",
       unknown,
-    ))
+    )) {
       this.numbers.set(textIn(it, "value"), numberIn(it, "number"));
+    }
     return unknown.filter((it) => !this.numbers.has(it));
   }
 }

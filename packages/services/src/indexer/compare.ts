@@ -106,11 +106,13 @@ function textOf(row: Row): string {
  */
 async function copyMetadata(from: Sql, to: Sql, readFile: ReadFile): Promise<string | undefined> {
   const statement = `SELECT * FROM metadata WHERE digest > ? ORDER BY digest LIMIT ${PAGE_ROWS}`;
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const rows = await from.query(statement, [after]);
-    for (const row of rows)
-      if (!(await matchesFile(row, readFile)))
+    for (const row of rows) {
+      if (!(await matchesFile(row, readFile))) {
         return `table metadata has the row ${textOf(row)}, which does not match the file with that digest`;
+      }
+    }
     const copies = rows.map((row) =>
       Object.fromEntries(Object.entries(row).map(([k, v]) => [k, toValue(v)])),
     );
@@ -136,8 +138,9 @@ async function matchesFile(row: Row, readFile: ReadFile): Promise<boolean> {
 
 /** Creates the temporary table `search_terms`, with one row for each term of each design. */
 async function listTerms(sql: Sql): Promise<void> {
-  if (sql.dialect === "sqlite")
+  if (sql.dialect === "sqlite") {
     await sql.query("CREATE VIRTUAL TABLE temp.vocabulary USING fts5vocab(main, design_terms, instance)");
+  }
   const terms =
     sql.dialect === "sqlite"
       ? "vocabulary"
@@ -202,7 +205,7 @@ async function compareRows(
   const key = columns[0];
   let compared = 0;
   // Each bound replaces the previous one. With two lower bounds, SQLite may start every page at the first.
-  for (let lower = conditions; ; ) {
+  for (let lower = conditions; ;) {
     const [rest, ...restParameters] = allOf(lower);
     const [boundary] = await expected.query(
       `SELECT ${key} AS last FROM ${keys} WHERE ${rest} ORDER BY ${key} LIMIT 1 OFFSET ${PAGE_ROWS}`,
@@ -227,8 +230,9 @@ function firstDifference(stored: readonly Row[], expected: readonly Row[]): stri
   for (const [rows, step] of [
     [stored, 1],
     [expected, -1],
-  ] as const)
+  ] as const) {
     for (const text of rows.map(textOf)) surplus.set(text, (surplus.get(text) ?? 0) + step);
+  }
   const [extra, missing] = [1, -1].map((sign) => [...surplus].find(([, it]) => Math.sign(it) === sign)?.[0]);
   const findings = [extra && `has the unexpected row ${extra}`, missing && `lacks the row ${missing}`];
   return findings.filter((it) => it !== undefined).join(", and ") || undefined;

@@ -59,12 +59,14 @@ function valuesOf(rows: NewRows, columns: readonly string[]): readonly SqlValue[
 
 /** A failure discards the whole transaction. With OR FAIL, SQLite keeps no journal to undo one statement. */
 function* sqliteInserts(table: string, columns: readonly string[], rows: NewRows): Iterable<Statement> {
-  const [start, values] = [`INSERT OR FAIL INTO ${table} (${columns.join(", ")})`, `(${marks(columns)})`];
+  const start = `INSERT OR FAIL INTO ${table} (${columns.join(", ")})`;
+  const values = `(${marks(columns)})`;
   const many = `${start} VALUES ${new Array(SQLITE_ROWS_PER_INSERT).fill(values).join(", ")}`;
   // A statement for each size of the last chunk would overflow the cache of prepared statements.
-  for (const chunk of chunksOf(rows, SQLITE_ROWS_PER_INSERT))
+  for (const chunk of chunksOf(rows, SQLITE_ROWS_PER_INSERT)) {
     if (chunk.length === SQLITE_ROWS_PER_INSERT) yield [many, valuesOf(chunk, columns)];
     else for (const row of chunk) yield [`${start} VALUES ${values}`, valuesOf([row], columns)];
+  }
 }
 
 /** It takes the value from `this`, because `JSON.stringify` has already converted a `Buffer`. */
@@ -86,8 +88,9 @@ export async function insert(sql: Sql, table: string, rows: NewRows, suffix = ""
   if (rows.length === 0) return [];
   const returned: Row[] = [];
   const insertsOf = sql.dialect === "sqlite" ? sqliteInserts : postgresInserts;
-  for (const [statement, parameters] of insertsOf(table, Object.keys(rows[0] ?? {}), rows))
+  for (const [statement, parameters] of insertsOf(table, Object.keys(rows[0] ?? {}), rows)) {
     returned.push(...(await sql.query(`${statement} ${suffix}`, parameters)));
+  }
   return returned;
 }
 
@@ -111,7 +114,8 @@ export async function queryEach(
   values: readonly SqlValue[],
 ): Promise<readonly Row[]> {
   const results: (readonly Row[])[] = [];
-  for (const chunk of chunksOf(values))
+  for (const chunk of chunksOf(values)) {
     results.push(await sql.query(statement.replace("?", marks(chunk)), chunk));
+  }
   return results.flat();
 }

@@ -30,10 +30,12 @@ async function positionAt(sql: Sql, firstHeight: number, time: number): Promise<
   const newest = await lastEventBelow(sql, Number.MAX_SAFE_INTEGER);
   const last =
     newest && (await lastEventBelow(sql, await bisect(0, newest.height + 1, (it) => isReached(it, 0))));
-  if (last !== undefined)
+  if (last !== undefined) {
     return [last.height, await bisect(0, last.position + 1, (it) => isReached(last.height, it))];
-  if (firstHeight > 1)
+  }
+  if (firstHeight > 1) {
     throw new Problem("BLOCK_PRUNED", "The date is before this node's first stored event.");
+  }
   // The records of the genesis count as created with the first event.
   return [0, 0];
 }
@@ -43,8 +45,9 @@ export async function eventRange(
   { first }: { readonly first: number },
   { since, until }: Period,
 ): Promise<EventRange> {
-  if (since !== undefined && until !== undefined && since > until)
+  if (since !== undefined && until !== undefined && since > until) {
     throw new Problem("PARAMETER_INVALID", "`since` must not be after `until`.");
+  }
   return {
     start: since === undefined ? undefined : await positionAt(sql, first, since),
     end: until === undefined ? undefined : await positionAt(sql, first, until + 1),

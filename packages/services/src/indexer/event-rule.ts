@@ -63,8 +63,9 @@ export function combineRules<Result>(
   const byEvent = new Map(names.map((name) => [name, all.filter((it) => name in it)]));
   return (event, state) => {
     const results: Result[] = [];
-    for (const rules of byEvent.get(event.kind) ?? [])
+    for (const rules of byEvent.get(event.kind) ?? []) {
       results.push(...(handleEvent(rules, event, state) ?? []));
+    }
     return results;
   };
 }

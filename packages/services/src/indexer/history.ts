@@ -31,8 +31,9 @@ function isInHistory(id: NamedId, subject: NamedId | undefined, kind: string): b
   if (entity === undefined) return false;
   // The pages of a design or a machine must not count the private orders and jobs that name it.
   // Every part has exactly one registration, so counting it reveals nothing.
-  if (listAudienceOf(entity.visibility) !== undefined)
+  if (listAudienceOf(entity.visibility) !== undefined) {
     return id === subject && (sharedEvents().has(kind) || kind === "part.registered");
+  }
   // Units are most of the index, and their events would fill the history of a job or an order.
   return subject?.kind !== "unit" || (id.kind !== "job" && id.kind !== "ordr");
 }

@@ -166,10 +166,11 @@ export class IndexWriter {
   private async resume(): Promise<void> {
     const { sql } = this;
     const stored = await readIndexState(sql);
-    if (stored !== undefined && textIn(stored, "chain_id") !== this.chainId)
+    if (stored !== undefined && textIn(stored, "chain_id") !== this.chainId) {
       throw new ForeignIndexError(
         `the database holds the index of chain ${textIn(stored, "chain_id")}, and this node runs ${this.chainId}; use another database`,
       );
+    }
     if (stored === undefined || numberIn(stored, "schema_version") !== SCHEMA_VERSION) {
       if (await hasTable(sql, "index_state")) await dropTables(sql);
       await createTables(sql);
@@ -297,8 +298,9 @@ export class IndexWriter {
       }
     }
     await write();
-    for (const { name, isHistory } of TABLES)
+    for (const { name, isHistory } of TABLES) {
       if (isHistory) await sql.query(`DELETE FROM ${name} WHERE height < ?`, [chain.first]);
+    }
     await this.moveCursor(height);
   }
 

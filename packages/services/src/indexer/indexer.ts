@@ -187,8 +187,9 @@ export class Indexer implements Index {
         await this.runSession();
       } catch (error) {
         const failure = `${error instanceof AggregateError ? error.errors[0] : error}`;
-        if (failure !== this.failure)
+        if (failure !== this.failure) {
           this.options.log("warn", "the index failed; retrying", { error: failure });
+        }
         this.failure = failure;
         if (isDamage(error)) reportDamage(error);
         const wasWanted = this.wantsRebuild;
@@ -205,8 +206,9 @@ export class Indexer implements Index {
   private requireSpace(): void {
     const { path, freeBytesMin } = this.options;
     if (this.dialect !== "sqlite" || freeBytesMin === undefined) return;
-    if (!hasReserve(existsSync(path) ? path : dirname(path), freeBytesMin))
+    if (!hasReserve(existsSync(path) ? path : dirname(path), freeBytesMin)) {
       throw new Error(`the disk of ${path} is nearly full`);
+    }
   }
 
   private async runSession(): Promise<void> {

@@ -54,11 +54,12 @@ async function readFamily(sql: Sql, { lot, scope }: Trace): Promise<Family> {
     SELECT lot FROM family LIMIT ?`;
   const rows = await sql.query(statement, [idToText("lot", lot), ...companies, FAMILY_LOTS_MAX + 1]);
   const ids = rows.map((it) => textIn(it, "lot")).sort();
-  if (ids.length > FAMILY_LOTS_MAX)
+  if (ids.length > FAMILY_LOTS_MAX) {
     throw new Problem(
       "QUERY_TOO_LARGE",
       `The lot has more than ${FAMILY_LOTS_MAX} derived lots. Trace one of those.`,
     );
+  }
   return { ids, digest: hash("sha256", ids.join()).slice(0, DIGEST_HEX_DIGITS) };
 }
 

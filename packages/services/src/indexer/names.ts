@@ -45,11 +45,12 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
     `${select} LIMIT ${RANGE_ROWS_MAX}`,
     ...parameters,
   ];
-  if (isPrefix)
+  if (isPrefix) {
     return {
       ranges: [range("SELECT id FROM records WHERE id >= ? AND id < ? ORDER BY id", text, `${text}~`)],
       test: [`substr(r.id, 1, ${text.length}) = ?`, text],
     };
+  }
   const key = nameKey(text);
   if (kind === "vers" || kind === "dsgn") {
     // A retired design must not make the title of an available one ambiguous.
@@ -146,8 +147,9 @@ export async function findNames(
     listAudienceOf(entity.visibility) !== "public" &&
     viewer.participant === undefined &&
     !viewer.isMachineOn(routeOf(entity))
-  )
+  ) {
     throw viewer.denial();
+  }
   const named = matching(kind, text, isPrefix);
   const { ranges, test } =
     kind === "lot" && party ? await withMappedStock({ sql, state, viewer }, party, text, named) : named;

@@ -38,8 +38,9 @@ export async function openPostgres(url: string): Promise<Database> {
       "SELECT pg_try_advisory_lock($1) AS locked, to_regnamespace($2) IS NOT NULL AS exists",
       [WRITER_LOCK, SCHEMA],
     );
-    if (rows[0]?.locked !== true)
+    if (rows[0]?.locked !== true) {
       throw new Error("another node writes to this database; give each node its own database in index.url");
+    }
     // Even with IF NOT EXISTS, this needs a privilege that the owner of an existing schema may lack.
     if (rows[0]?.exists !== true) await writer.query(`CREATE SCHEMA ${SCHEMA}`);
     return {

@@ -91,10 +91,8 @@ export async function writeRecords(
     revisionOf(it, entriesOf(state, it, sellers.get(it.text) ?? []), stored.get(it.text)),
   );
   await writeRecordRows(sql, revisions, removed);
-  const [listings, details] = [
-    revisions.filter((it) => it.hasNewListing),
-    revisions.filter((it) => it.hasNewDetails),
-  ];
+  const listings = revisions.filter((it) => it.hasNewListing);
+  const details = revisions.filter((it) => it.hasNewDetails);
   await replaceListings(strings, listings, removed);
   await replaceDetails(sql, details, removed);
 }
@@ -146,8 +144,9 @@ async function replaceListings(
   removed: readonly string[],
 ): Promise<void> {
   const stale = await strings.find(staleIds(revisions, removed));
-  for (const table of ["party_rows", "list_rows"])
+  for (const table of ["party_rows", "list_rows"]) {
     await queryEach(strings.sql, `DELETE FROM ${table} WHERE record IN (?)`, stale);
+  }
   await insertParties(strings, revisions.flatMap(partyRows));
   await insertEntries(strings, revisions.flatMap(entryRows));
 }

@@ -46,8 +46,9 @@ function specificsOf(state: StateView, { kind, id }: Reference, text: string): S
     Object.assign(details, added.details);
     related.push(...(added.related ?? []));
   }
-  for (const table of Object.keys(details))
+  for (const table of Object.keys(details)) {
     assert(DETAIL_TABLES.has(table), `the table ${table} must be declared with a recordColumn`);
+  }
   return { ...specifics, details, related };
 }
 
@@ -73,10 +74,13 @@ function partiesIn(shape: Shape, value: unknown, found: Party[] = []): Party[] {
   for (const [role, of] of fieldsWithIds(shape.fields)) {
     if (role === UNINDEXED_FIELD) continue;
     const field = fieldOf(value, role);
-    if (of.kind === "tuple" && (role === "terms" || role === "agreement")) partiesIn(of, field, found);
-    else
-      for (const { kind, id } of idsIn(of, field))
+    if (of.kind === "tuple" && (role === "terms" || role === "agreement")) {
+      partiesIn(of, field, found);
+    } else {
+      for (const { kind, id } of idsIn(of, field)) {
         if (kind === "acct") found.push({ participant: accountText(toId("acct", id)), role });
+      }
+    }
   }
   return found;
 }

@@ -164,25 +164,29 @@ export async function hasTable(sql: Sql, name: string): Promise<boolean> {
 
 /** Empties the tables and keeps them, so that the grants and views of analysts survive a rebuild. */
 export async function clearTables(sql: Sql): Promise<void> {
-  for (const name of [...TABLE_NAMES, "design_terms"])
+  for (const name of [...TABLE_NAMES, "design_terms"]) {
     await sql.query(`${sql.dialect === "sqlite" ? "DELETE FROM" : "TRUNCATE"} ${name}`);
+  }
 }
 
 export async function dropTables(sql: Sql): Promise<void> {
   // PostgreSQL would otherwise refuse to drop a table that an analyst's view uses, and the node would have no inbox.
   const cascade = sql.dialect === "postgres" ? "CASCADE" : "";
 
-  for (const name of [...Object.keys(viewsIn(sql.dialect)), ...TABLE_NAMES, "design_terms"])
+  for (const name of [...Object.keys(viewsIn(sql.dialect)), ...TABLE_NAMES, "design_terms"]) {
     await sql.query(`DROP ${(await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS"} ${name} ${cascade}`);
+  }
 }
 
 export async function createTables(sql: Sql): Promise<void> {
   for (const table of TABLES) {
     await sql.query(`CREATE TABLE ${table.name} ${definitionIn(sql.dialect, table)}`);
-    for (const [name, definition] of Object.entries(table.indexes ?? {}))
+    for (const [name, definition] of Object.entries(table.indexes ?? {})) {
       await sql.query(`CREATE INDEX ${name} ON ${table.name} ${definition}`);
+    }
   }
-  for (const [name, select] of Object.entries(viewsIn(sql.dialect)))
+  for (const [name, select] of Object.entries(viewsIn(sql.dialect))) {
     await sql.query(`CREATE VIEW ${name} AS ${select}`);
+  }
   for (const statement of TERMS_TABLE[sql.dialect]) await sql.query(statement);
 }

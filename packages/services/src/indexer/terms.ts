@@ -62,11 +62,12 @@ function arrayTest(terms: readonly Term[]): Condition {
 
 /** A condition on `design_terms`: the design has all of `terms`, but not all of `unless`. */
 export function hasTerms(dialect: Dialect, terms: readonly Term[], unless: readonly Term[] = []): Condition {
-  if (dialect === "sqlite")
+  if (dialect === "sqlite") {
     return [
       "design_terms MATCH ?",
       unless.length === 0 ? ftsQuery(terms) : `${ftsQuery(terms)} NOT ${ftsQuery(unless)}`,
     ];
+  }
   const [excluded, ...parameters] = arrayTest(unless);
   return unless.length === 0
     ? arrayTest(terms)

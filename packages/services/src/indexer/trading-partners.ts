@@ -56,9 +56,12 @@ async function salesOf({ sql, state }: Reader, records: readonly string[]): Prom
 
 /** By record: the other side of the scope's latest purchase and of its latest sale. */
 async function partnersOf(reader: Reader, scope: Scope, records: readonly string[]) {
-  const [suppliers, customers] = [new Map<string, Id<"acct">>(), new Map<string, Id<"acct">>()];
+  const suppliers = new Map<string, Id<"acct">>();
+  const customers = new Map<string, Id<"acct">>();
   for (const row of await salesOf(reader, records)) {
-    const [record, seller, buyer] = [textIn(row, "record"), textIn(row, "seller"), textIn(row, "buyer")];
+    const record = textIn(row, "record");
+    const seller = textIn(row, "seller");
+    const buyer = textIn(row, "buyer");
     if (scope?.includes(buyer) ?? true) suppliers.set(record, storedId("acct", seller));
     if (scope?.includes(seller) ?? true) customers.set(record, storedId("acct", buyer));
   }
@@ -70,7 +73,9 @@ export async function describeLots(reader: Reader, ids: readonly string[]): Prom
   const { state, viewer } = reader;
   const { suppliers, customers } = await partnersOf(reader, scopeOf(viewer, lots), ids);
   return ids.flatMap((text) => {
-    const [id, supplier, customer] = [storedId("lot", text), suppliers.get(text), customers.get(text)];
+    const id = storedId("lot", text);
+    const supplier = suppliers.get(text);
+    const customer = customers.get(text);
     const lot = must(state.get(lots, id), "an indexed lot");
     // What is left of a sold lot would show how much the customer has made.
     const left = viewer.canSeeEntry(lots, id, lot) ? lot.left : undefined;

@@ -83,8 +83,9 @@ export async function unitPage<T>(
   for await (const { path, unit } of walk(levels, [], shortened(after.split("-")))) {
     work += unit === undefined ? GROUP_WORK : 1;
     const item = unit && pick(storedId("unit", textIn(unit, "id")));
-    if (work > WORK_MAX || (item !== undefined && items.length === limit))
+    if (work > WORK_MAX || (item !== undefined && items.length === limit)) {
       return { items, next: shortened(path).join("-") };
+    }
     if (item !== undefined) items.push(item);
   }
   return { items, next: undefined };

@@ -61,8 +61,9 @@ function moduleObstacle(entry: CustomModuleEntry): string | undefined {
     const next = must(readSavedModules(directory, [entry])[0], "the module");
     const current = loadedModules();
     const modules = [...current, next].map((it) => it.name + bytesToHex(it.digest)).join();
-    if (lastCheck?.modules !== modules)
+    if (lastCheck?.modules !== modules) {
       lastCheck = { modules, problem: problemOf(() => void checkModuleChange(current, next)) };
+    }
     return lastCheck.problem;
   });
 }

@@ -63,7 +63,8 @@ export class Mailboxes {
 
   /** Undefined if the store now holds the message. It is synchronous, so concurrent messages cannot pass a quota. */
   add(message: Envelope, arrival: Arrival): Refusal | undefined {
-    const [context, { header }] = [this.context(), message];
+    const context = this.context();
+    const { header } = message;
     const id = messageId(context, header);
     const isReply = () =>
       this.store.usage({ kinds: ["enquiry"], author: header.to, recipient: header.from }).count > 0;
@@ -88,7 +89,8 @@ export class Mailboxes {
   }
 
   list(signed: SignedQuery): readonly Envelope[] | Refusal {
-    const [context, { query }] = [this.context(), signed];
+    const context = this.context();
+    const { query } = signed;
     const shown = (it: Envelope) =>
       query.withBoxes && !isWithheld(context.state, it.header, query.mailbox) ? it : { ...it, box: NO_BOX };
     return checkQuery(context, signed) ?? this.store.list(query).map(shown);

@@ -70,7 +70,8 @@ function isCurrentTime({ now }: RuleContext, time: Nanos): boolean {
 }
 
 function activeKey({ state }: RuleContext, id: Id<"acct">): MessageKey | undefined {
-  const [key, participant] = [state.get(messageKeys, id), state.get(participants, id)];
+  const key = state.get(messageKeys, id);
+  const participant = state.get(participants, id);
   return key && participant && isMessageKeyActive(key, participant) ? key : undefined;
 }
 
@@ -141,8 +142,9 @@ function fitsTopic({ state }: RuleContext, { topic, from, to, author }: MessageH
   if (topic.kind !== "order" && topic.kind !== "address") return true;
   const order = state.get(orders, topic.id);
   if (order === undefined) return false;
-  if (topic.kind === "address")
+  if (topic.kind === "address") {
     return equalBytes(from, order.terms.buyer) && equalBytes(to, order.terms.maker);
+  }
   return [from, to].every((id) => namedParties(order).some((it) => equalBytes(it, id)));
 }
 
@@ -248,8 +250,9 @@ export function checkQuery(context: RuleContext, { query, signature }: SignedQue
   if (
     !isSignedBy(activeKey(context, reader), digest, signature) &&
     !isSignedByDevice(context, reader, digest, signature)
-  )
+  ) {
     return "MESSAGE_SIGNATURE";
+  }
   if (!isCurrentTime(context, signedAt)) return "MESSAGE_TIME";
   const company = context.state.get(managedAccounts, reader)?.company;
   if (company !== undefined) return mayServerRead(context, company, query) ? undefined : "MESSAGE_DENIED";

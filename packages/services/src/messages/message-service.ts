@@ -76,8 +76,9 @@ export class MessageService {
 
   /** Serves a client's request here, or through a peer. */
   async serve(request: ClientRequest, relays = 0, from?: PeerKey): Promise<MessageResponse> {
-    if (!(await this.options.network.status()).isValidator)
+    if (!(await this.options.network.status()).isValidator) {
       return await this.relay(request, relays + 1, from);
+    }
     if (request.kind === "store") return await this.store(request.message);
     const items = this.mailboxes().list(request.signed);
     return typeof items === "string" ? { kind: "refused", code: items } : { kind: "listed", page: { items } };
@@ -116,8 +117,9 @@ export class MessageService {
 
   private async respond(from: PeerKey, request: MessageRequest): Promise<MessageResponse | undefined> {
     const { ledger, network } = this.options;
-    if (request.kind !== "relay" && !(this.isValidator(from) && (await network.status()).isValidator))
+    if (request.kind !== "relay" && !(this.isValidator(from) && (await network.status()).isValidator)) {
       return undefined;
+    }
     if (request.kind !== "sync") await ledger.waitForHeight(request.height);
     if (this.closing.signal.aborted) return undefined;
     switch (request.kind) {
@@ -177,8 +179,9 @@ export class MessageService {
   ): Promise<MessageResponse> {
     if (relays > RELAYS_MAX) return UNAVAILABLE;
     const peers: PeerKey[] = [];
-    for (const peer of await this.options.network.peers())
+    for (const peer of await this.options.network.peers()) {
       if (from === undefined || !equalBytes(peer, from)) peers.splice(randomInt(peers.length + 1), 0, peer);
+    }
     peers.sort((a, b) => Number(this.isValidator(b)) - Number(this.isValidator(a)));
     const height = this.options.ledger.finalHeight;
     for (const peer of peers.slice(0, RELAY_ATTEMPTS)) {

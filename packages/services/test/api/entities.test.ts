@@ -55,7 +55,7 @@ async function startWithDesigns() {
 /** Fetches every page of a list. */
 async function listAll(url: string, path: string): Promise<readonly { readonly id: string }[]> {
   const items: { readonly id: string }[] = [];
-  for (let next = ""; ; ) {
+  for (let next = ""; ;) {
     const { body } = await call(url, `${path}&limit=2${next}`);
     items.push(...(body["items"] as typeof items));
     if (typeof body["next"] !== "string") return items;

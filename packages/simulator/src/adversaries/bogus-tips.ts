@@ -58,10 +58,11 @@ class BogusTips implements Adversary {
     }
     // Send the bogus proposal first. If peers offered a batch before it arrived, they could still reject cuts
     // that omit that batch (V-2).
-    if (this.isStealthy)
+    if (this.isStealthy) {
       return effects.some(isProposal)
         ? [...this.lie(), ...this.filterOutgoing(effects)]
         : this.filterOutgoing(effects);
+    }
     if (this.nextAt !== undefined && input.now < this.nextAt) return this.filterOutgoing(effects);
     const { prng } = this.world;
     const isFirst = this.nextAt === undefined;

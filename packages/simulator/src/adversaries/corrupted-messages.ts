@@ -143,17 +143,19 @@ class Corrupter {
 
   private signed(message: Message): Message {
     const { chain, signer, key } = this.context;
-    if (message.kind === "batch")
+    if (message.kind === "batch") {
       return {
         ...message,
         batch: { ...message.batch, signature: signer.sign(batchDigest(chain, message.batch)) },
       };
+    }
     const own = this.context.committee().indexOf(key);
-    if (message.kind === "custom" && own !== undefined)
+    if (message.kind === "custom" && own !== undefined) {
       return {
         ...message,
         signers: [{ validator: own, signature: signer.sign(customDigest(chain, message)) }],
       };
+    }
     const body =
       message.kind === "newView"
         ? {

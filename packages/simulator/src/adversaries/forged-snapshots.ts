@@ -47,16 +47,18 @@ class SnapshotForger implements Adversary {
   private respond(to: ValidatorKey, request: Message): readonly Effect[] {
     const send = (message: Message): Effect => ({ kind: "send", to, message });
     if (request.kind === "getChunks") return this.chunks(request).map(send);
-    if (request.kind === "getSnapshot" || request.kind === "ping")
+    if (request.kind === "getSnapshot" || request.kind === "ping") {
       return this.offers(request.epoch).map(send);
+    }
     if (request.kind !== "getBlock") return [];
     const previous = this.checkpoints.findLast((it) => it.manifest.height < request.height);
     return this.offers(previous?.manifest.epoch ?? Epoch.min).map(send);
   }
 
   private alter(effect: Effect): readonly Effect[] {
-    if (effect.kind === "persist" && effect.record.kind === "checkpoint")
+    if (effect.kind === "persist" && effect.record.kind === "checkpoint") {
       this.checkpoints = [...this.checkpoints, effect.record.checkpoint].slice(-CHECKPOINTS_MAX);
+    }
     if (!isOutgoing(effect)) return [effect];
     const { message } = effect;
     if (message.kind === "snapshot" || message.kind === "chunk") return [];

@@ -140,8 +140,9 @@ class LanePoison implements Adversary {
     if (!isOutgoing(effect) || effect.message.kind !== "batch") return [effect];
     if (!equalBytes(effect.message.batch.lane, world.key)) return [effect];
     const victims = this.victimsOf(this.firstOwn);
-    if (effect.kind === "broadcast")
+    if (effect.kind === "broadcast") {
       return [...toEach(victims, effect.message), toSelf(world, effect.message)];
+    }
     const recipients = new Set([...victims, world.key].map(bytesToKey));
     return recipients.has(bytesToKey(effect.to)) ? [effect] : [];
   }

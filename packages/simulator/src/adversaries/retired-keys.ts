@@ -80,8 +80,9 @@ class Forgery {
 
   private withCertificates(message: Message): Message | undefined {
     const hasAny = (it: ViewChange) => it.finality !== undefined || it.prepared.length > 0;
-    if (message.kind === "preprepare" && message.parentCertificate !== undefined)
+    if (message.kind === "preprepare" && message.parentCertificate !== undefined) {
       return { ...message, parentCertificate: this.votes("prepare", message.parentCertificate) };
+    }
     if (message.kind === "viewChange" && hasAny(message)) return { ...message, ...this.viewChange(message) };
     if (message.kind !== "newView" || !message.viewChanges.some(hasAny)) return undefined;
     const target = this.prng.pick(message.viewChanges.filter(hasAny));
@@ -187,8 +188,9 @@ class Forger {
 
   attack(from: ValidatorKey, message: Message): void {
     const { retired, key } = this.context;
-    if (message.kind === "batch" && equalBytes(message.batch.lane, from))
+    if (message.kind === "batch" && equalBytes(message.batch.lane, from)) {
       this.batches.set(from, message.batch);
+    }
     if (message.kind === "finality") this.finality = message.finality;
     const ended = retired.committees();
     if (ended.length === 0) return;
@@ -226,7 +228,8 @@ class Forger {
 /** M-5: gives an adversary the keys of all ended epochs, in addition to its own strategy. */
 export function withRetiredKeys(create: CreateAdversary): CreateAdversary {
   return (context) => {
-    const [adversary, forger] = [create(context), new Forger(context)];
+    const adversary = create(context);
+    const forger = new Forger(context);
     return {
       sendsBody: (transaction, to) => adversary.sendsBody?.(transaction, to) ?? true,
       intercept(input, effects) {

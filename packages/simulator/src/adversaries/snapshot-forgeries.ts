@@ -57,8 +57,9 @@ function* chains(context: AdversaryContext, changes: readonly SetChange[]): Vari
   yield ["a repeated set change", Array.from({ length: SET_CHANGES_PER_MESSAGE }, () => last)];
   if (changes.length > 1) yield ["set changes in reverse", changes.toReversed()];
   yield ["an uncertified next set", changes.with(-1, { ...last, validators: [context.key] })];
-  for (const [description, finality] of certificates(context, last.finality))
+  for (const [description, finality] of certificates(context, last.finality)) {
     yield [`${description} in a set change`, changes.with(-1, { ...last, finality })];
+  }
 }
 
 /** Snapshots that only the adversary signs, after a change that supposedly made it the only validator. */
@@ -95,14 +96,16 @@ export function* forgeriesOf(context: AdversaryContext, offer: Offer, stale: Off
     const liveHash = manifestDigest(context.chain, manifest);
     yield [`a certificate for ${description}`, { ...offer, manifest, finality: { ...finality, liveHash } }];
   }
-  for (const [description, forged] of certificates(context, finality))
+  for (const [description, forged] of certificates(context, finality)) {
     yield [`a snapshot with ${description}`, { ...offer, finality: forged }];
+  }
   for (const [description, changes] of chains(context, offer.changes)) {
     yield [`a snapshot with ${description}`, { ...offer, changes }];
     if (changes.length > 0) yield [`a page with ${description}`, { kind: "setChanges", knownEpoch, changes }];
   }
-  for (const [description, forged] of takeovers(context, offer))
+  for (const [description, forged] of takeovers(context, offer)) {
     yield [`a takeover with ${description}`, forged];
+  }
   if (stale.finality === finality) return;
   yield ["the certificate of another snapshot", { ...offer, finality: stale.finality }];
   yield ["a snapshot of an earlier set", { ...stale, knownEpoch, changes: offer.changes }];

@@ -63,8 +63,9 @@ export class LeaderAgreement {
 
   private isUnfinished(message: SignedOnce): boolean {
     const { view, isEstablished } = this.parts.views;
-    if (message.kind === "viewChange" || message.kind === "newView")
+    if (message.kind === "viewChange" || message.kind === "newView") {
       return message.view === view && !isEstablished;
+    }
     if (message.kind === "final") return message.height > this.finalHeight;
     const { height } = message.kind === "preprepare" ? message.cut : message;
     return height > this.finalHeight && message.view === view;
@@ -103,8 +104,9 @@ export class LeaderAgreement {
     const round = this.rounds.at(cut.height);
     if (round === undefined || round.proposals.has(view)) return;
     round.proposals.set(view, this.rounds.addCut(cut));
-    if (parentCertificate !== undefined)
+    if (parentCertificate !== undefined) {
       this.rounds.at(cut.height - 1)?.certificates.set(view, parentCertificate);
+    }
   }
 
   onVote(vote: Vote): void {
@@ -132,8 +134,9 @@ export class LeaderAgreement {
   onExecuted(executed: ExecutionResult): void {
     if (executed.height > this.executed.height) this.executed = executed;
     const round = this.rounds.find(executed.height);
-    if (round?.delivered !== undefined)
+    if (round?.delivered !== undefined) {
       round.result = { block: round.delivered, stateRoot: executed.stateRoot };
+    }
   }
 
   /** Takes every protocol step that has become possible. */
@@ -305,14 +308,16 @@ export class LeaderAgreement {
     const isCertified =
       prepared !== undefined && equalBytes(prepared.certificate.digest, result.block.digest);
     const hasCommitted = isCertified && round.committedIn === view && prepared.certificate.view === view;
-    if (hasCommitted && round.finalSentIn < view)
+    if (hasCommitted && round.finalSentIn < view) {
       this.sendFinal(result.block, result.stateRoot, this.self, view);
+    }
 
     // FINALs of different views never add up, but those without a view do.
     const needsPlain = round.finalSentIn < 0 || round.finals.hasVoteOutside(View.of(round.finalSentIn));
     const isExecuted = round.height <= this.executed.height && round.finality === undefined;
-    if (isExecuted && needsPlain && !round.hasSentPlainFinal)
+    if (isExecuted && needsPlain && !round.hasSentPlainFinal) {
       this.sendFinal(result.block, result.stateRoot, this.self);
+    }
   }
 
   private sendFinal(block: Candidate, stateRoot: Digest, validator: ValidatorIndex, view?: View): void {

@@ -76,8 +76,9 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
   private handle(input: Input): void {
     switch (input.kind) {
       case "start":
-        if (!input.recovered.observeOnly)
+        if (!input.recovered.observeOnly) {
           this.agreement.self = this.committee.indexOf(this.config.signer.publicKey);
+        }
         for (const record of input.recovered.records) this.restore(record);
         break;
       case "arrived":
@@ -103,8 +104,9 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
   private onChecked({ ref, transaction }: CheckedBody): void {
     const arrived = this.arrivals.get(ref) ?? this.agreement.now;
     this.arrivals.delete(ref);
-    if (transaction !== undefined && this.chain.addTransaction(transaction, arrived))
+    if (transaction !== undefined && this.chain.addTransaction(transaction, arrived)) {
       this.out.persist({ kind: "body", transaction, arrived });
+    }
   }
 
   private receive(from: PeerKey, message: Verified): void {
@@ -191,8 +193,9 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
     const isWaiting = views.isEstablished ? agreement.waitsForLeader : views.hasViewChangeQuorum;
     if (!isWaiting) this.viewDeadline = undefined;
     else this.viewDeadline ??= Nanos.of(agreement.now + this.timeout);
-    if (this.viewDeadline !== undefined && agreement.now >= this.viewDeadline)
+    if (this.viewDeadline !== undefined && agreement.now >= this.viewDeadline) {
       this.startViewChange(View.of(views.view + 1), "timer");
+    }
 
     const leads =
       !views.isEstablished && views.leader === agreement.self && this.lastNewViewSent < views.view;

@@ -6,14 +6,16 @@ import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import { BATCH, Load, type LoadSetup } from "./load.ts";
 
 /** Transfers per second. Light loads are further apart, because they differ little. */
-const [FIRST_RATE, LIGHT_RATE_MAX] = [500, 4_000];
+const FIRST_RATE = 500;
+const LIGHT_RATE_MAX = 4_000;
 const RATE_STEP = 1.4;
 /** A simulation of higher rates would need too much memory. */
 const RATE_MAX = 50_000;
 /** The in-flight limit (N-68) needs time to follow a higher rate. */
 const SETTLE = 0.75 * SECONDS;
 /** These are short, because a simulated second of 31 busy validators takes about ten real seconds. */
-const [MEASURE, MEASURE_SATURATED] = [SECONDS, 2 * SECONDS];
+const MEASURE = SECONDS;
+const MEASURE_SATURATED = 2 * SECONDS;
 /** A cluster that finalizes no block for this long has a throughput of zero. */
 const BLOCK_WAIT_MAX = 10 * SECONDS;
 /** A cluster that finalizes a smaller share of the offered load is saturated. */
@@ -57,7 +59,8 @@ function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime)
     const busy = Object.values(BUSY_TIMES).map((timeOf) => resources.map((it) => timeOf(it, setup)));
     return { at: cluster.now, transfers: load.finalAtFirstHost, finals: load.finals.length, busy };
   };
-  const [start, end] = [runToBlock(0), runToBlock(length)];
+  const start = runToBlock(0);
+  const end = runToBlock(length);
   const elapsed = end.at - start.at;
   const utilisation = Object.fromEntries(
     Object.keys(BUSY_TIMES).map((name, at) => {

@@ -33,7 +33,8 @@ export function predictPeak({ cores, costs }: Calibration, validators: number): 
   const hardware = { costs, cores, isShared: true, verifiers: 1, bitsPerSecond: LOOPBACK.bitsPerSecond };
   const load = new Load({ protocol: TOUCHMARK, seed: 1, validators, delays: [[LOOPBACK.delay]], hardware });
   const cpuTime = () => load.resources.reduce((sum, it) => sum + it.cpuTime, 0);
-  const [startedAt, cpuBefore] = [load.cluster.now, cpuTime()];
+  const startedAt = load.cluster.now;
+  const cpuBefore = cpuTime();
   const sendNext = (): void => {
     if (load.sent < TRANSFERS_TIMES_VALIDATORS / validators) load.send(sendNext);
   };

@@ -17,8 +17,9 @@ export class Adoptions {
       this.proven.add(this.height);
     } else if (event.kind === "received") {
       const { message, rejection } = event;
-      if (message.kind === "snapshot" && rejection === undefined && message.knownEpoch >= this.epoch)
+      if (message.kind === "snapshot" && rejection === undefined && message.knownEpoch >= this.epoch) {
         this.proven.add(message.manifest.height);
+      }
     } else if (event.kind === "sent") return this.send(event.message);
     else if (event.kind === "adopted") return this.adopt(event.height);
     return undefined;

@@ -45,12 +45,14 @@ class TimeCheck {
 
   checkBlock({ block, at }: DeliveredBlock, set: ValidatorSet): void {
     const { height, horizon, cut, timersUntil, transactions } = block;
-    if (horizon !== cut.horizon)
+    if (horizon !== cut.horizon) {
       this.report(height, `horizon ${horizon} differs from the cut's horizon ${cut.horizon}`);
+    }
     if (horizon < this.horizon) this.report(height, `horizon ${horizon} is before ${this.horizon}`);
     // C-2: a block that cannot advance the horizon must be empty.
-    if (horizon === this.horizon && transactions.length > 0)
+    if (horizon === this.horizon && transactions.length > 0) {
       this.report(height, `transactions are ordered at the parent's horizon ${horizon}`);
+    }
     if (horizon > at + this.log.setup.clockErrorMax + HEAD_SLACK) {
       this.report(height, `horizon ${horizon} is ahead of every correct clock at time ${at}`);
     }
@@ -75,8 +77,9 @@ class TimeCheck {
     const { early, late } = boundsOf(set, this.log.timestamps, bytesToKey(txid));
     // A sole validator can order a batch and crash before sending it, so the checker never sees that batch.
     if (early === undefined) return set.n > 1 ? "is based on too few correct timestamps" : undefined;
-    if (time < early)
+    if (time < early) {
       return `is too early: at most f validators can have received it before ${early}, and they could all be lying`;
+    }
     if (late === undefined || time <= late || time === lowerBound + 1n) return undefined;
     return `is too late: 2f + 1 correct validators had received it by ${late}`;
   }

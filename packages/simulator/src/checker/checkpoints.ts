@@ -76,11 +76,14 @@ export class Checkpoints implements Property {
       const { host, state, certified, epochEnds, at } = event;
       const name = `the checkpoint of host ${host} at height ${state.height}`;
       if (certified !== state.height) yield `${name} has the certificate of height ${certified}`;
-      if (chunkedPartOf(state) !== chunkedPartOf(this.byHeight.get(state.height) ?? state))
+      if (chunkedPartOf(state) !== chunkedPartOf(this.byHeight.get(state.height) ?? state)) {
         yield `${name} differs from the first one at that height`;
-      for (const epoch of sets.changesBetween(0, state.epoch))
-        if (!epochEnds.some((it) => it.finality.epoch === epoch))
+      }
+      for (const epoch of sets.changesBetween(0, state.epoch)) {
+        if (!epochEnds.some((it) => it.finality.epoch === epoch)) {
           yield `${name} loses the set change of epoch ${epoch}`;
+        }
+      }
       const key = hosts.get(host)?.key;
       if (key === undefined || hosts.wipedAt(key) !== undefined) continue;
       const isPending = (txid: string) => {
@@ -112,8 +115,9 @@ export class Checkpoints implements Property {
   /** C-3: a wrong count changes a vote only when the lane is almost full. */
   private *checkCounts({ height, lanes }: OrderState): Generator<string> {
     const held = lanes.map((it) => it.live.length).join();
-    for (const counted of this.liveCounts.get(height) ?? [])
+    for (const counted of this.liveCounts.get(height) ?? []) {
       if (counted !== held) yield `holds ${held} sightings per lane, but a host counts ${counted}`;
+    }
   }
 
   /** An invented txid has no validity period, so it never expires. */
@@ -130,8 +134,9 @@ export class Checkpoints implements Property {
     const chunks = remembered.map((chunk) => chunk.entries().map((it) => bytesToKey(it.txid)));
     if (chunks.some((keys) => !keys.some(isNeeded))) yield "keeps a chunk of txids that have all expired";
     const held = new Set(chunks.flat());
-    for (const key of ordered)
+    for (const key of ordered) {
       if (isNeeded(key) && !held.has(key)) yield `omits the ordered ${nameOfTransaction(key)}`;
+    }
   }
 
   private *checkLane(
@@ -145,9 +150,11 @@ export class Checkpoints implements Property {
     const describe = (key: string, at: bigint) =>
       `the sighting of ${nameOfTransaction(key)} at ${at} in ${nameOfLane(lane)}`;
     const held = new Map<bigint, string>(state.live.map((it) => [it.timestamp, bytesToKey(it.txid)]));
-    for (const [at, key] of held)
-      if (at <= cutoff || (ordered.has(key) && this.isValidAfter(key, cutoff)))
+    for (const [at, key] of held) {
+      if (at <= cutoff || (ordered.has(key) && this.isValidAfter(key, cutoff))) {
         yield `keeps ${describe(key, at)}`;
+      }
+    }
     let seen = batches.find(lane, state.tip.seq, state.tip.digest);
     while (seen !== undefined && seen.batch.head > cutoff) {
       for (const [i, key] of seen.transactions.entries()) {
@@ -168,8 +175,10 @@ export class Checkpoints implements Property {
       const keys = new Set(live.filter((it) => it.timestamp <= horizon).map((it) => bytesToKey(it.txid)));
       for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1);
     }
-    for (const [key, count] of counts)
-      if (count > set.f && !this.isValidAfter(key, horizon))
+    for (const [key, count] of counts) {
+      if (count > set.f && !this.isValidAfter(key, horizon)) {
         yield `keeps the expired ${nameOfTransaction(key)}`;
+      }
+    }
   }
 }

@@ -81,17 +81,21 @@ export class Complaints implements Property {
     if (this.log.hosts.correct(event.host) === undefined) return;
     const state = this.hosts.get(event.host) ?? new HostState();
     this.hosts.set(event.host, state);
-    if (event.kind === "received") this.received(state, event);
-    else if (event.kind === "signed") this.signed(state, event);
-    else if (event.kind === "complaintRepeated") state.silentSince = event.at;
-    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "newView")
+    if (event.kind === "received") {
+      this.received(state, event);
+    } else if (event.kind === "signed") {
+      this.signed(state, event);
+    } else if (event.kind === "complaintRepeated") {
+      state.silentSince = event.at;
+    } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "newView") {
       state.silentSince = undefined;
-    else if (event.kind === "final") {
+    } else if (event.kind === "final") {
       state.final = Math.max(state.final, event.height);
       // A final height may end the epoch, and with it the complaint.
       state.silentSince = undefined;
-    } else if (event.kind === "clockSet") this.steppedClocks.add(event.host);
-    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "clock") {
+    } else if (event.kind === "clockSet") {
+      this.steppedClocks.add(event.host);
+    } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "clock") {
       // Y-1: unlike `started`, this also marks the incarnation that follows a snapshot.
       if (event.replicaEvent.status === "starting") this.hosts.delete(event.host);
     }
@@ -130,11 +134,13 @@ export class Complaints implements Property {
     const isWiped = hosts.wipedAt(hosts.get(host)?.key ?? "") !== undefined;
     const isExempt = this.steppedClocks.has(host) || isWiped || state.final < this.finalMax;
     const others = countSigners(this.certainOpposition(state, now), this.indexOf(set, host));
-    if (isExempt || others <= set.f) state.silentSince = now;
-    else if (now - state.silentSince > CERTAIN_INTERVALS * setup.params.resendInterval)
+    if (isExempt || others <= set.f) {
+      state.silentSince = now;
+    } else if (now - state.silentSince > CERTAIN_INTERVALS * setup.params.resendInterval) {
       this.violations.push(
         `host ${host} has not repeated its complaint about view ${view} of epoch ${epoch} since ${state.silentSince}`,
       );
+    }
   }
 
   private certainOpposition(state: HostState, now: bigint): readonly Arrival[] {
@@ -155,19 +161,21 @@ export class Complaints implements Property {
     if (message.kind === "final") this.finalMax = Math.max(this.finalMax, message.height);
     if (!showsPosition(message)) return;
     const { kind, epoch, view } = message;
-    if (kind === "viewChange" && !this.mayRequest(state, host, message, at))
+    if (kind === "viewChange" && !this.mayRequest(state, host, message, at)) {
       this.violations.push(
         `host ${host} requested view ${view} of epoch ${epoch} with too few current complaints`,
       );
+    }
     const { position, opposedAt } = state;
     if (epoch !== position.epoch || view !== position.view) state.opposedAt = undefined;
     state.position = message;
     state.silentSince = kind === "complaint" ? at : undefined;
     const signedIn = kind === "viewChange" ? view - 1 : view;
-    if (opposedAt !== undefined && at > opposedAt && epoch === position.epoch && signedIn === position.view)
+    if (opposedAt !== undefined && at > opposedAt && epoch === position.epoch && signedIn === position.view) {
       this.violations.push(
         `host ${host} signed a ${kind} in view ${signedIn} of epoch ${epoch}, which a quorum opposed at ${opposedAt}`,
       );
+    }
   }
 
   private mayRequest(state: HostState, host: number, { epoch, view }: Position, now: bigint): boolean {

@@ -120,14 +120,16 @@ class BlockReplay {
       return added;
     }
     const suspended = added.find(({ lane }) => set.keys.includes(lane) && !set.counting.includes(lane));
-    if (suspended !== undefined)
+    if (suspended !== undefined) {
       return invalidCut(`E-1: the suspended ${nameOfLane(suspended.lane)} advances`);
+    }
     for (const { lane, batch } of added) this.order.add(this.log.batches, lane, batch);
     const heads = set.counting.map((lane) => this.lanes.headOf(lane)).sort(compareBigints);
     const head = heads[set.f] ?? this.horizon;
     if (head > this.horizon) return this.fit(set, head);
-    if (added.length === 0)
+    if (added.length === 0) {
       return invalidCut(`C-2: the (f + 1)-th smallest head ${head} is not after the parent's horizon`);
+    }
     return { horizon: this.horizon, due: [] };
   }
 
@@ -165,8 +167,9 @@ class BlockReplay {
     const { chain } = this.log.setup;
     const { epoch, cut, digest, parentBlockHash, blockHash, horizon, timersUntil } = block;
     if (!equalBytes(digest, digestOfCut(chain, epoch, cut))) return "its digest does not match its cut";
-    if (!equalBytes(parentBlockHash, this.blockHash))
+    if (!equalBytes(parentBlockHash, this.blockHash)) {
       return "its parent hash does not match the previous block";
+    }
     const hash = hashOfBlock(chain, { epoch, transactions }, digest, parentBlockHash);
     if (!equalBytes(blockHash, hash)) return "its hash does not match its transactions";
     const until = latest(horizon, transactions.at(-1)?.time ?? 0n);
@@ -180,7 +183,8 @@ function differenceOf(
 ): string | undefined {
   const count = Math.max(actual.length, expected.length);
   for (let i = 0; i < count; i++) {
-    const [a, b] = [actual[i], expected[i]];
+    const a = actual[i];
+    const b = expected[i];
     const isSame =
       a !== undefined &&
       b !== undefined &&
@@ -238,8 +242,9 @@ function walkLane(
     batches.push(seen.batch);
     digest = seen.batch.prev;
   }
-  if (!equalBytes(digest, from.tip.digest))
+  if (!equalBytes(digest, from.tip.digest)) {
     return invalidCut(`C-1: ${nameOfLane(lane)} does not extend its committed prefix`);
+  }
   batches.reverse();
   return { position: { tip, head: batches.at(-1)?.head ?? from.head }, batches };
 }

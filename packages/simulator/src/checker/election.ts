@@ -24,7 +24,8 @@ export class ElectionIsFollowed implements Property {
   finish(): readonly string[] {
     const { hosts, sets } = this.log;
     return [...this.led.values()].flatMap(({ host, epoch, view }) => {
-      const [key, leader] = [hosts.correct(host)?.key, sets.of(epoch)?.leaderOf(view)];
+      const key = hosts.correct(host)?.key;
+      const leader = sets.of(epoch)?.leaderOf(view);
       if (key === undefined || leader === undefined || key === leader) return [];
       return `host ${host} led view ${view} of epoch ${epoch}, but the declared election chooses another validator. A fork must export the rules that its replica uses`;
     });

@@ -74,23 +74,26 @@ export class EvidenceIsReported implements Property {
 
   observe(event: RunEvent): void {
     // E-1: replicas discard the batches of a suspended validator, so its lane counts as reported.
-    if (event.kind === "executed")
+    if (event.kind === "executed") {
       for (const key of event.executed.suspended) this.reported.add(bytesToKey(key));
+    }
     if (event.kind === "started") {
       this.received.delete(event.host);
       this.lastBlocks.delete(event.host);
       if (event.how === "restart") this.restarted.add(event.host);
-    } else if (event.kind === "delivered") this.lastBlocks.set(event.host, event.block);
-    else if (event.kind === "crashed" || event.kind === "halted") this.stopped(event);
-    else if (event.kind === "adopted") {
+    } else if (event.kind === "delivered") {
+      this.lastBlocks.set(event.host, event.block);
+    } else if (event.kind === "crashed" || event.kind === "halted") {
+      this.stopped(event);
+    } else if (event.kind === "adopted") {
       // Y-1: adopting a snapshot resets the replica, like a restart.
       this.stopped(event);
       this.received.delete(event.host);
-    } else if (event.kind === "received" && event.rejection === undefined && event.message.kind === "batch")
+    } else if (event.kind === "received" && event.rejection === undefined && event.message.kind === "batch") {
       this.batch(event, event.message.batch);
-    else if (event.kind === "sent" && event.message.kind === "evidence")
+    } else if (event.kind === "sent" && event.message.kind === "evidence") {
       this.report(event, event.message.first);
-    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "equivocation") {
+    } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "equivocation") {
       if (this.log.hosts.correct(event.host) !== undefined) this.reportedIndexes.add(event.replicaEvent.lane);
     }
   }
@@ -111,10 +114,11 @@ export class EvidenceIsReported implements Property {
     let { seen, at } = received;
     for (;;) {
       const { seq, prev } = seen.batch;
-      if (seq === 1)
+      if (seq === 1) {
         return equalBytes(prev, ZERO_DIGEST) && follows(this.log.setup.genesis.time, seen.batch)
           ? at
           : undefined;
+      }
       // S-5: a batch that is inconsistent with its predecessor is not evidence. The predecessor need not be in
       // `batches`, because the host may have it from its WAL or from a block.
       const predecessor = this.log.batches.find(seen.lane, seq - 1, prev);
@@ -133,8 +137,9 @@ export class EvidenceIsReported implements Property {
     const { highest } = this.log.deliveries;
     for (; this.tipsUntil < highest; this.tipsUntil++) {
       const delivered = this.log.deliveries.at(this.tipsUntil + 1);
-      for (const tip of delivered?.block.cut.tips ?? [])
+      for (const tip of delivered?.block.cut.tips ?? []) {
         this.recordTip(bytesToKey(tip.digest), delivered?.at ?? 0n);
+      }
     }
     return this.tips.get(bytesToKey(digest));
   }

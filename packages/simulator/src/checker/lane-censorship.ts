@@ -42,7 +42,8 @@ export class LaneCensorship implements Property {
     this.log = log;
     const { electionAt, genesis } = log.setup;
     const election = electionAt(genesis.settings?.version ?? 1);
-    const [keys, n] = [genesis.validators, genesis.validators.length];
+    const keys = genesis.validators;
+    const n = genesis.validators.length;
     this.firstLeader = election({ epoch: Epoch.min, keys, n, f: Math.floor((n - 1) / 3) }, 0);
   }
 
@@ -68,8 +69,9 @@ export class LaneCensorship implements Property {
         validator !== this.firstLeader &&
         cut !== undefined &&
         arrivedAt !== undefined
-      )
+      ) {
         this.check(host, validator, cut, arrivedAt);
+      }
     }
   }
 
@@ -101,17 +103,19 @@ export class LaneCensorship implements Property {
     const seq = cut.tips[lane]?.seq ?? 0;
     const mayBeFull = count >= Math.min(blockTransactionsMax, liveMax / 2) || bytes >= blockBytesMax;
     const advances = statements.cutOf(bytesToKey(cut.parent))?.tips[lane]?.seq !== seq;
-    if (key === undefined || this.exempt.has(host) || mayBeFull || advances || seq >= laneAheadBatches)
+    if (key === undefined || this.exempt.has(host) || mayBeFull || advances || seq >= laneAheadBatches) {
       return;
+    }
     if (cut.height <= (this.delivered.get(host) ?? 0)) return;
     const sentAt = batches.ownOf(key).find((it) => it.batch.seq === seq + 1)?.own.at;
     // The second inclusion delay is time to offer the batch to the leader.
     if (
       sentAt !== undefined &&
       arrivedAt - sentAt > 2n * inclusionDelay + PAUSE_MAX + LAG_FACTOR * this.lagOf(host, arrivedAt)
-    )
+    ) {
       this.violations.push(
         `host ${host} prepared height ${cut.height} without its batch ${seq + 1}, which it had sent at ${sentAt}`,
       );
+    }
   }
 }

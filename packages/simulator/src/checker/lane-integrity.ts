@@ -60,8 +60,9 @@ class LaneCheck {
     if (seq < 1) this.report(seq, "has a sequence number below 1");
     if (seq > 1 && this.previous?.batch.seq !== seq - 1) return;
     const expected = seq === 1 ? ZERO_DIGEST : this.previous?.digest;
-    if (expected !== undefined && !equalBytes(prev, expected))
+    if (expected !== undefined && !equalBytes(prev, expected)) {
       this.report(seq, "does not link to the previous batch");
+    }
   }
 
   private checkTimestamps(seen: OwnBatch): void {
@@ -75,8 +76,9 @@ class LaneCheck {
         this.inadmissible(key, timestamp, own),
       ];
       for (const reason of reasons) {
-        if (reason !== undefined)
+        if (reason !== undefined) {
           this.report(batch.seq, `sights ${nameOfTransaction(key)} with timestamp ${timestamp}, ${reason}`);
+        }
       }
       this.last = latest(this.last, timestamp);
       this.timestamps.set(key, timestamp);
@@ -102,8 +104,9 @@ class LaneCheck {
     const { sender, validUntil } = seen.submitted;
     if (!acceptsSender(sender, Number.POSITIVE_INFINITY)) return "although its sender is unknown";
     if (timestamp >= validUntil) return `not below its validUntil ${validUntil}`;
-    if (validUntil > timestamp + this.log.setup.params.ttl)
+    if (validUntil > timestamp + this.log.setup.params.ttl) {
       return `more than TTL before its validUntil ${validUntil}`;
+    }
     return undefined;
   }
 

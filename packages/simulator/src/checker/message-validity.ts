@@ -71,14 +71,16 @@ export class MessageValidity implements Property {
   }
 
   private received({ host, from, message, rejection }: RunEventOf<"received">): void {
-    if (message.kind === "snapshot" && this.log.hosts.correct(from) !== undefined)
+    if (message.kind === "snapshot" && this.log.hosts.correct(from) !== undefined) {
       this.offered.set(message, from);
+    }
     if (this.log.hosts.correct(from) === undefined) {
       if (rejection === undefined && !this.accepted.has(message)) this.accepted.set(message, host);
-    } else if (rejection !== undefined && rejection !== "UNKNOWN_EPOCH")
+    } else if (rejection !== undefined && rejection !== "UNKNOWN_EPOCH") {
       this.rejections.push(
         `host ${host} rejected a ${message.kind} of the correct host ${from}: ${rejection}`,
       );
+    }
   }
 
   finish(): readonly string[] {

@@ -52,10 +52,12 @@ export class NoDoubleSign implements Property {
     const first = this.values.get(name);
     if (first === undefined) {
       this.values.set(name, value);
-      if (this.log.hosts.wipedAt(key) !== undefined)
+      if (this.log.hosts.wipedAt(key) !== undefined) {
         this.suspects.push({ key, message, detail: `${slot} signed after its WAL was lost` });
-    } else if (first !== value)
+      }
+    } else if (first !== value) {
       this.suspects.push({ key, message, detail: `${slot} signed in two different versions` });
+    }
   }
 
   finish(): readonly string[] {

@@ -94,8 +94,9 @@ type OwnBatch = SeenBatch & { readonly own: OwnSend };
  */
 export function arrivalTimestamps(log: RunLog): TimestampOf {
   const lanes = new Map<string, Map<string, bigint>>();
-  for (const lane of log.batches.ownLanes)
+  for (const lane of log.batches.ownLanes) {
     lanes.set(lane, new LaneReplay(log).replay(log.batches.ownOf(lane)));
+  }
   return (lane, transaction) => lanes.get(lane)?.get(transaction);
 }
 

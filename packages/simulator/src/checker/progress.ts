@@ -40,8 +40,9 @@ export class Progress implements Property {
   observe(event: RunEvent): void {
     const { healedAt } = this.log.setup;
     if (healedAt === undefined || this.hasResumed) return;
-    if (event.kind === "sent" && event.message.kind === "viewChange")
+    if (event.kind === "sent" && event.message.kind === "viewChange") {
       this.viewChange(event, event.at >= healedAt);
+    }
     if (event.kind !== "delivered" || this.log.hosts.correct(event.host) === undefined) return;
     const { height } = event.block;
     if (event.at < healedAt) this.heightAtHealing = Math.max(this.heightAtHealing, height);
@@ -124,8 +125,9 @@ export class Progress implements Property {
   private epochDelays(since: bigint, height: number): bigint {
     const { deliveries, sets, setup } = this.log;
     const busyEpochs = new Set<number>();
-    for (const { at, block } of deliveries.chain)
+    for (const { at, block } of deliveries.chain) {
       if (at >= since && block.height <= height && block.transactions.length > 0) busyEpochs.add(block.epoch);
+    }
     return (
       BigInt(Math.max(0, busyEpochs.size - 1) * (sets.newest.f + (setup.extraViews ?? 0))) *
       setup.params.viewTimeoutMax

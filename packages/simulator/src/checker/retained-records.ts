@@ -16,8 +16,9 @@ function heightOf(record: WalEntry): number | undefined {
 /** Describes the records of which only the newest is needed: view messages, and the host's own batches. */
 function newestOf(records: readonly WalEntry[], key: string, epoch: number): readonly string[] {
   const positions = records.flatMap((it) => {
-    if (it.kind === "batch" && bytesToKey(it.batch.lane) === key)
+    if (it.kind === "batch" && bytesToKey(it.batch.lane) === key) {
       return { name: "own batch", epoch, number: Number(it.batch.seq) };
+    }
     const message = it.kind === "sent" ? it.message : it.kind === "acceptedView" ? it.newView : undefined;
     if (message?.kind !== "viewChange" && message?.kind !== "newView") return [];
     return { name: `${it.kind} ${message.kind}`, epoch: Number(message.epoch), number: Number(message.view) };
@@ -39,15 +40,18 @@ export function* lostRecords(
   const kept = new Set(retained);
   for (const record of earlier.filter((it) => !kept.has(it))) {
     const height = heightOf(record) ?? 0;
-    if (height > state.height && !hasFinality(retained, record))
+    if (height > state.height && !hasFinality(retained, record)) {
       yield `a ${record.kind} record of height ${height}`;
+    }
     if (
       record.kind === "batch" &&
       record.batch.seq > (lanes.get(bytesToKey(record.batch.lane))?.tip.seq ?? 0)
-    )
+    ) {
       yield `the uncovered batch ${record.batch.seq}`;
-    if (record.kind === "evidence" && lanes.get(bytesToKey(record.evidence.first.lane))?.dead !== true)
+    }
+    if (record.kind === "evidence" && lanes.get(bytesToKey(record.evidence.first.lane))?.dead !== true) {
       yield "evidence against a validator that is not suspended";
+    }
   }
   const newest = newestOf(retained, key, state.epoch);
   yield* newestOf(earlier, key, state.epoch).filter((it) => !newest.includes(it));
@@ -62,8 +66,9 @@ export function* lostRecords(
   const bodies = new Set(
     retained.flatMap((it) => (it.kind === "body" ? bytesToKey(it.transaction.txid) : [])),
   );
-  if (sighted.map((it) => bytesToKey(it.txid)).some((it) => isPending(it) && !bodies.has(it)))
+  if (sighted.map((it) => bytesToKey(it.txid)).some((it) => isPending(it) && !bodies.has(it))) {
     yield "the body of a pending transaction in its own lane";
+  }
 }
 
 /** Recovery copies the certificate of a checkpoint that it skips, so equal records need not be identical. */

@@ -240,9 +240,10 @@ export class RunLog {
   }
 
   private recordReplicaEvent(host: number, replicaEvent: ReplicaEvent): void {
-    if (replicaEvent.kind === "declined")
+    if (replicaEvent.kind === "declined") {
       this.transactions.declined(host, replicaEvent.txid, replicaEvent.reason, this.order);
-    else if (replicaEvent.kind === "clock" && replicaEvent.status === "unconfirmed")
+    } else if (replicaEvent.kind === "clock" && replicaEvent.status === "unconfirmed") {
       this.transactions.clockStopped(host, this.order);
+    }
   }
 }

@@ -109,8 +109,9 @@ export class Claims {
       const { validUntil } = submitted;
       const isAdmissible = (timestamp: bigint): boolean =>
         timestamp < validUntil && validUntil <= timestamp + ttl;
-      if (timestampsIn(set, this.log.timestamps, key).every(isAdmissible))
+      if (timestampsIn(set, this.log.timestamps, key).every(isAdmissible)) {
         claims.push({ key, late, validUntil });
+      }
     }
     return claims.sort((a, b) => compareBigints(a.late, b.late) || (a.key < b.key ? -1 : 1));
   }

@@ -23,8 +23,9 @@ function findInvalid(log: RunLog): readonly string[] {
 }
 
 function invalidReason(seen: SeenTransaction | undefined, deliveredAt: number): string | undefined {
-  if (seen?.submitted === undefined || seen.submitted.order > deliveredAt)
+  if (seen?.submitted === undefined || seen.submitted.order > deliveredAt) {
     return "was not submitted by any client";
+  }
   const hasArrived = seen.firstArrival !== undefined && seen.firstArrival < deliveredAt;
   return hasArrived ? undefined : "had reached no correct host";
 }

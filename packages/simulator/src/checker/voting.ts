@@ -115,7 +115,7 @@ function choiceOf(viewChanges: readonly ViewChange[]): Choice {
   const [lowest] = newestFirst.toSorted((a, b) => a.cut.height - b.cut.height);
   const base = finality?.height ?? (lowest?.cut.height ?? 1) - 1;
   const digests: string[] = [];
-  for (let parent = bytesToKey(finality?.digest ?? lowest?.cut.parent ?? new Uint8Array()); ; ) {
+  for (let parent = bytesToKey(finality?.digest ?? lowest?.cut.parent ?? new Uint8Array()); ;) {
     const child = newestFirst.find((it) => bytesToKey(it.cut.parent) === parent);
     if (child === undefined) return { base, digests };
     parent = bytesToKey(child.certificate.digest);
@@ -199,8 +199,9 @@ class Voter {
   }
 
   private voteOf(message: Binding): Vote | undefined {
-    if (message.kind !== "preprepare" && message.kind !== "prepare" && message.kind !== "commit")
+    if (message.kind !== "preprepare" && message.kind !== "prepare" && message.kind !== "commit") {
       return undefined;
+    }
     const { kind, epoch, view } = message;
     const { height } = kind === "preprepare" ? message.cut : message;
     return { kind, epoch, view, height, digest: this.log.statements.of(message)?.value ?? "" };
@@ -237,8 +238,9 @@ class Voter {
   private leftView(message: Binding): string | undefined {
     if (message.view === undefined) return undefined;
     for (const { message: it } of this.signed.values()) {
-      if (it.view !== undefined && it.epoch === message.epoch && it.view > message.view)
+      if (it.view !== undefined && it.epoch === message.epoch && it.view > message.view) {
         return `after its ${it.kind} of view ${it.view}`;
+      }
     }
     return undefined;
   }
@@ -259,8 +261,9 @@ class Voter {
     if (vote.height <= this.finalHeight) return `although height ${this.finalHeight} is final`;
     if (this.log.statements.cutOf(vote.digest)?.recovery !== undefined) return "that replaces validator keys";
     if (vote.kind === "prepare" && !knowledge.hasProposal(vote, vote.digest)) return "without a proposal";
-    if (vote.kind === "commit" && !knowledge.isPrepared(vote, vote.digest))
+    if (vote.kind === "commit" && !knowledge.isPrepared(vote, vote.digest)) {
       return "without a prepare certificate";
+    }
     const ancestors = this.ancestorsOf(vote, ({ digest }) => knowledge.isFinal(digest));
     const gap = ancestors.find((it) => !knowledge.isPrepared(it, it.digest));
     if (gap !== undefined) return `without that view's certificate for its ancestor at height ${gap.height}`;
@@ -272,12 +275,14 @@ class Voter {
     const digest = bytesToKey(message.digest);
     if (view === undefined) return this.unjustifiedPlainFinal(height, digest);
     if (view > 0 && !this.choices.has(`${epoch}/${view}`)) return "before it accepted a NEW-VIEW";
-    if ((message.liveHash ?? message.nextValidatorsHash) !== undefined)
+    if ((message.liveHash ?? message.nextValidatorsHash) !== undefined) {
       return "at a height that has only plain FINALs";
+    }
     const at = { epoch, view, height };
     if (this.knowledge.isCommitted(at, digest) || this.knowledge.isFinalIn(view, digest)) return undefined;
-    if (!this.commits.has(textOf(voteStatement("commit", at, digest))))
+    if (!this.commits.has(textOf(voteStatement("commit", at, digest)))) {
       return "without a COMMIT or a commit certificate of that view";
+    }
     const parent = this.log.statements.cutOf(digest)?.parent;
     const isParentFinal = parent === undefined || this.knowledge.isFinal(bytesToKey(parent));
     return isParentFinal ? undefined : "without the finality certificate of its parent";
@@ -286,9 +291,11 @@ class Voter {
   private unjustifiedPlainFinal(height: number, digest: string): string | undefined {
     if (!this.delivered.has(digest)) return "before it delivered the block";
     if (this.knowledge.hasFinalsOfSeveralViews(height)) return undefined;
-    for (const { message } of this.signed.values())
-      if (message.kind === "final" && message.height === height)
+    for (const { message } of this.signed.values()) {
+      if (message.kind === "final" && message.height === height) {
         return "although all FINALs name the same view";
+      }
+    }
     return undefined;
   }
 
@@ -313,8 +320,9 @@ class Voter {
             ({ certificate }) => certificate.height === it.height && certificate.view >= it.view,
           ) && !this.knowledge.isSuperseded(it, it.digest),
       );
-      if (omitted !== undefined)
+      if (omitted !== undefined) {
         return `without the certificate for height ${omitted.height}, on which its commit in view ${vote.view} relied`;
+      }
     }
     return undefined;
   }

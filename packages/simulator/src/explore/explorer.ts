@@ -99,8 +99,9 @@ export class Explorer {
     if (known !== undefined) return known;
     const slots = must(this.slots[local.replica], "a replica's states");
     const slot = slots.length;
-    if (slot >= BASE)
+    if (slot >= BASE) {
       throw new Error(`A replica has more than ${BASE} states in one phase. Explore a smaller case.`);
+    }
     slots.push(local);
     this.slotOf.set(local, slot);
     return slot;
@@ -137,8 +138,9 @@ export class Explorer {
 
   /** Explores all phases, or stops at the first violation. */
   run(): void {
-    for (let phase = 0; phase < this.space.phases.length && this.found === undefined; phase++)
+    for (let phase = 0; phase < this.space.phases.length && this.found === undefined; phase++) {
       this.advance(phase);
+    }
   }
 
   private crashTime(phase: number): Nanos {
@@ -258,12 +260,14 @@ export class Explorer {
         this.localStates.statesAfterCrash(local, phase, now).map((next) => optionOf(next)),
       );
       const unchanged = state.map((local) => [optionOf(local)]);
-      if (who === "all") this.combine(layer, restarted, count, phase);
-      else
+      if (who === "all") {
+        this.combine(layer, restarted, count, phase);
+      } else {
         state.forEach((_, replica) => {
           const options = unchanged.map((it, at) => (at === replica ? must(restarted[at], "options") : it));
           this.combine(layer, options, count, phase);
         });
+      }
     }
   }
 
@@ -278,8 +282,9 @@ export class Explorer {
     const forged = this.byzantineLeader?.messagesFor(at, state) ?? [];
     return state.map((local) => {
       if (this.isByzantine(local)) return [optionOf(local)];
-      if (!isRecipient(at, local.replica === this.fixture.leaderOf(at.view)))
+      if (!isRecipient(at, local.replica === this.fixture.leaderOf(at.view))) {
         return [optionOf(this.localStates.receive(local, phase, now, []))];
+      }
       const others = sent.filter((it, sender) => it.length > 0 && sender !== local.replica);
       return this.receiveOptions(local, at, phase, others, forged);
     });

@@ -114,8 +114,9 @@ class Serializer {
     if (value instanceof Lane) return `l${bytesToKey(value.key)}${value.settled.key}${value.newest.key}`;
     if (value instanceof Pacemaker) return value.deadlineAt === undefined ? "" : "runs";
     // P-11: the views of the FINAL votes decide whether the replica sends a plain one.
-    if (value instanceof FinalBallot)
+    if (value instanceof FinalBallot) {
       return this.listText(value.signedByAtLeast(1).map((it) => `${it.view}`));
+    }
     if (isIgnored(value)) return "";
     if (value instanceof Map) return this.mapText([...value]);
     if (value instanceof Set) return this.listText([...value].map((it) => this.text(it)));

@@ -120,8 +120,9 @@ export class InstantHost {
           this.withheld.push(effect.message);
           break;
         }
-        if (effect.message.kind === "complaint" && this.isExploring)
+        if (effect.message.kind === "complaint" && this.isExploring) {
           queue.push(...echoesOf(effect.message, this.fixture.committee.keys).map((it) => ({ ...it, now })));
+        }
         outputs.push({ kind: "sent", message: effect.message, to: undefined, recordCount });
         queue.push({
           now,

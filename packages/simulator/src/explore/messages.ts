@@ -70,8 +70,9 @@ export class MessageTable {
     const known = this.byText.get(key);
     if (known !== undefined) return known;
     const verified = this.fixture.verifier.verify(message);
-    if (isRejection(verified))
+    if (isRejection(verified)) {
       throw new Error(`A message from replica ${sender} failed verification: ${verified.code}`);
+    }
     const slot = slotOf(message);
     const signatureKey = bytesToKey(message.signature);
     const text = `${slot} by ${sender}: ${this.detailOf(message)}`;

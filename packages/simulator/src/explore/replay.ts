@@ -88,8 +88,9 @@ export class ScheduleReplay {
     const known = sent.get(slot);
     if (known !== undefined && isSignedOnce(known) && isSignedOnce(message)) {
       const isSame = equalBytes(known.signature, message.signature);
-      if (!isSame && host.index !== this.byzantineLeader)
+      if (!isSame && host.index !== this.byzantineLeader) {
         this.violation ??= `replica ${host.index} equivocates on ${slot}`;
+      }
     }
     sent.set(slot, message);
   }

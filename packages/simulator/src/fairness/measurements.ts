@@ -114,7 +114,8 @@ function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: Timestam
   const positions = positionsOf(log);
   const counts = { pairs: 0, flipped: 0, overlapping: 0, overlappingFlipped: 0 };
   for (const { first, second } of pairTracker.pairs) {
-    const [firstPosition, secondPosition] = [positions.get(first), positions.get(second)];
+    const firstPosition = positions.get(first);
+    const secondPosition = positions.get(second);
     if (firstPosition === undefined || secondPosition === undefined) continue;
     const isFlipped = secondPosition.position < firstPosition.position;
     counts.pairs += 1;
@@ -156,9 +157,9 @@ class Costs implements RunListener {
       this.submitted.set(bytesToKey(event.txid), event);
       // The first arrival comes from the client, not from a validator.
       this.count(-1, event.bytes);
-    } else if (event.kind === "arrived")
+    } else if (event.kind === "arrived") {
       this.count(1, this.submitted.get(bytesToKey(event.txid))?.bytes ?? 0);
-    else if (event.kind === "sent" && event.to !== event.host) {
+    } else if (event.kind === "sent" && event.to !== event.host) {
       const length = this.lengths.get(event.message) ?? encode(messageSchema, event.message).length;
       this.lengths.set(event.message, length);
       this.count(1, length);
@@ -168,8 +169,9 @@ class Costs implements RunListener {
         height,
         transactions.flatMap(({ txid }) => this.submitted.get(bytesToKey(txid))?.at ?? []),
       );
-    } else if (event.kind === "final" && this.healthy.includes(event.host))
+    } else if (event.kind === "final" && this.healthy.includes(event.host)) {
       for (const at of this.heights.get(event.height) ?? []) this.latencies.push(Number(event.at - at));
+    }
   }
 
   private count(messages: number, bytes: number): void {

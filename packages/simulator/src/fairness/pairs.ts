@@ -70,8 +70,9 @@ export interface OrderedPair {
 export function positionsOf(log: RunLog): ReadonlyMap<string, OrderPosition> {
   const positions = new Map<string, OrderPosition>();
   for (const { block } of log.deliveries.chain) {
-    for (const { txid, time } of block.transactions)
+    for (const { txid, time } of block.transactions) {
       positions.set(bytesToKey(txid), { position: positions.size, time });
+    }
   }
   return positions;
 }
@@ -80,7 +81,8 @@ export function positionsOf(log: RunLog): ReadonlyMap<string, OrderPosition> {
 export function orderedPairs(log: RunLog, pairs: readonly Pair[]): readonly OrderedPair[] {
   const positions = positionsOf(log);
   return pairs.flatMap((pair) => {
-    const [first, second] = [positions.get(pair.first), positions.get(pair.second)];
+    const first = positions.get(pair.first);
+    const second = positions.get(pair.second);
     if (first === undefined || second === undefined) return [];
     return [{ first, second, isFirstForAll: isFirstForAll(log, pair) }];
   });
@@ -88,7 +90,8 @@ export function orderedPairs(log: RunLog, pairs: readonly Pair[]): readonly Orde
 
 function isFirstForAll(log: RunLog, { first, second }: Pair): boolean {
   const correct = log.setup.validators.filter((it) => it.correct).length;
-  const [early, late] = [arrivalsOf(log, first), arrivalsOf(log, second)];
+  const early = arrivalsOf(log, first);
+  const late = arrivalsOf(log, second);
   return early.length === correct && early.every((at) => late.every((other) => at < other));
 }
 

@@ -36,13 +36,15 @@ class Pauses implements RunListener {
   }
 
   observe(event: RunEvent): void {
-    if (event.kind === "submitted" && event.at > this.crashAt)
+    if (event.kind === "submitted" && event.at > this.crashAt) {
       this.submittedAfter.add(bytesToKey(event.txid));
-    if (event.kind === "delivered")
+    }
+    if (event.kind === "delivered") {
       this.transactions.set(
         event.block.height,
         event.block.transactions.map((it) => bytesToKey(it.txid)),
       );
+    }
     if (event.kind !== "final" || event.height <= this.finalHeight) return;
     this.finalHeight = event.height;
     const transactions = this.transactions.get(event.height) ?? [];

@@ -171,8 +171,9 @@ export class Timeline implements RunListener {
   }
 
   private sent(message: Message, from: number, to: number, at: number): void {
-    if (message.kind === "prepare" || message.kind === "commit")
+    if (message.kind === "prepare" || message.kind === "commit") {
       this.inferViewFromVote(from, at, message.view);
+    }
     if (from === to || !MESSAGE_COLORS.has(message.kind)) return;
     const byLink = this.sentAt.get(message) ?? new Map<string, number>();
     byLink.set(`${from} ${to}`, at);

@@ -269,8 +269,9 @@ export class Cluster {
     const sender = createSender(prng, submission.sender, known);
     const validUntil = toNanos(this.now + submission.validFor);
     const transaction = world.pool.create(prng, sender, validUntil, submission.bytes, submission.isInvalid);
-    if (!submission.isInvalid)
+    if (!submission.isInvalid) {
       events.emit({ at: events.at, host: NO_HOST, kind: "submitted", ...transaction.metadata });
+    }
     const hosts = submission.to.map((number) => this.hostAt(number)).filter((it) => it.isUp);
     const counts =
       !submission.isInvalid && submission.sender !== "unknown" && hosts.some((it) => it.isCorrect);

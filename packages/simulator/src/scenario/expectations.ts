@@ -90,11 +90,15 @@ export class ScenarioObserver implements RunListener {
     seen: ObservedHost,
     { replicaEvent }: Extract<RunEvent, { readonly kind: "replicaEvent" }>,
   ): void {
-    if (replicaEvent.kind === "newView") seen.view = replicaEvent.view;
-    else if (replicaEvent.kind === "viewChange") seen.viewChanges += 1;
-    else if (replicaEvent.kind === "complained") seen.complaints += 1;
-    else if (replicaEvent.kind === "equivocation" && replicaEvent.lane !== undefined)
+    if (replicaEvent.kind === "newView") {
+      seen.view = replicaEvent.view;
+    } else if (replicaEvent.kind === "viewChange") {
+      seen.viewChanges += 1;
+    } else if (replicaEvent.kind === "complained") {
+      seen.complaints += 1;
+    } else if (replicaEvent.kind === "equivocation" && replicaEvent.lane !== undefined) {
       seen.accused.add(replicaEvent.lane);
+    }
   }
 }
 
@@ -167,8 +171,9 @@ function deliveryMismatch(
   for (const name of names) {
     const keys = keysOf(name);
     const count = keys.filter((key) => seen.order.includes(key)).length;
-    if (expectDelivered ? count < keys.length : count > 0)
+    if (expectDelivered ? count < keys.length : count > 0) {
       return `has delivered ${count} of ${keys.length} ${name}`;
+    }
   }
   return undefined;
 }

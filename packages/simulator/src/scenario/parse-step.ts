@@ -131,7 +131,8 @@ function parseSubmit(tokens: Tokens, maxHost: number): BareStep {
   const every = tokens.accept("every") ? tokens.duration() : 0;
   const validFor = tokens.accept("valid") ? tokens.duration() : undefined;
   const bytes = tokens.accept("size") ? tokens.number("a size in bytes") : BYTES;
-  const [sender, isInvalid] = [parseSender(tokens), tokens.accept("with a bad signature")];
+  const sender = parseSender(tokens);
+  const isInvalid = tokens.accept("with a bad signature");
   return { kind: "submit", names, count, to, every, validFor, bytes, sender, isInvalid };
 }
 
@@ -150,11 +151,13 @@ function parseClock(tokens: Tokens, maxHost: number): BareStep {
 
 function parseTraffic(tokens: Tokens, maxHost: number): TrafficRule {
   for (const action of ["drop", "pass", "hold"] as const) {
-    if (tokens.accept(action))
+    if (tokens.accept(action)) {
       return { action, share: parseShare(tokens), filter: parseFilter(tokens, maxHost) };
+    }
   }
   if (tokens.accept("delay")) {
-    const [share, filter] = [parseShare(tokens), parseFilter(tokens, maxHost)];
+    const share = parseShare(tokens);
+    const filter = parseFilter(tokens, maxHost);
     tokens.expect("by");
     return { action: { delay: tokens.duration() }, share, filter };
   }
@@ -185,10 +188,16 @@ function parseLinks(tokens: Tokens, maxHost: number): TrafficFilter {
 function parseFilter(tokens: Tokens, maxHost: number): TrafficFilter {
   const kinds = new Set<string>();
   const isAll = tokens.accept("everything");
-  while (!isAll && tokens.next !== undefined && TRAFFIC.includes(tokens.next.replace(/^custom:.+/, "custom")))
+  while (
+    !isAll &&
+    tokens.next !== undefined &&
+    TRAFFIC.includes(tokens.next.replace(/^custom:.+/, "custom"))
+  ) {
     kinds.add(tokens.word("a message kind"));
-  if (!isAll && kinds.size === 0)
+  }
+  if (!isAll && kinds.size === 0) {
     throw tokens.error(`unknown message kind "${tokens.next ?? ""}", expected one of ${TRAFFIC.join(", ")}`);
+  }
   const height = tokens.accept("of height") ? tokens.number("a height") : undefined;
   const view = tokens.accept("of view") ? tokens.number("a view") : undefined;
   const from = tokens.accept("from") ? new Set(tokens.numbers("a host number", maxHost)) : undefined;
@@ -201,11 +210,13 @@ const AFTER_NAMES: readonly string[] = ["at", "within", "to", "every", "valid"];
 
 function parseNames(tokens: Tokens): readonly string[] {
   const names = [tokens.word("a transaction name")];
-  while (tokens.next !== undefined && !AFTER_NAMES.includes(tokens.next))
+  while (tokens.next !== undefined && !AFTER_NAMES.includes(tokens.next)) {
     names.push(tokens.word("a transaction name"));
+  }
   for (const name of names) {
-    if (!/^[A-Z]\w*$/.test(name))
+    if (!/^[A-Z]\w*$/.test(name)) {
       throw tokens.error(`transaction name "${name}" must start with a capital letter`);
+    }
   }
   return names;
 }
@@ -224,8 +235,9 @@ function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
     if (tokens.accept(label)) return { of: label, at: parseAt(tokens, maxHost) };
   }
   for (const label of ["height", "final", "view", "epoch"] as const) {
-    if (tokens.accept(label))
+    if (tokens.accept(label)) {
       return { of: label, expected: parseExpectedNumber(tokens, label), at: parseAt(tokens, maxHost) };
+    }
   }
   for (const label of ["delivered", "undelivered", "order"] as const) {
     if (tokens.accept(label)) return { of: label, names: parseNames(tokens), at: parseAt(tokens, maxHost) };

@@ -76,8 +76,9 @@ class ScenarioParser {
   }
 
   read(tokens: Tokens): void {
-    if (this.steps.at(-1)?.kind === "recovery")
+    if (this.steps.at(-1)?.kind === "recovery") {
       throw tokens.error('"expect recovery" must be the last statement');
+    }
     if (this.parseSetting(tokens) || this.parseTiming(tokens) || this.parseMembership(tokens)) {
       if (this.steps.length > 0) throw tokens.error("cluster settings must come before the first step");
     } else if (tokens.accept("repeat")) this.beginRepeat(tokens);
@@ -92,40 +93,58 @@ class ScenarioParser {
     if (tokens.accept("validators")) {
       scenario.validators = tokens.number("a validator count", VALIDATORS_MAX);
       if (scenario.validators === 0) throw tokens.error("a cluster needs at least one validator");
-    } else if (tokens.accept("window")) scenario.window = tokens.number("a window size", WINDOW_FORMAT_MAX);
-    else if (tokens.accept("seed")) scenario.seed = tokens.number("a seed", Number.MAX_SAFE_INTEGER);
-    else if (tokens.accept("reorder messages")) scenario.reorders = true;
-    else if (tokens.accept("duplicate messages")) scenario.duplicates = true;
-    else if (tokens.accept("encode messages")) scenario.encodes = true;
-    else if (tokens.accept("set")) {
+    } else if (tokens.accept("window")) {
+      scenario.window = tokens.number("a window size", WINDOW_FORMAT_MAX);
+    } else if (tokens.accept("seed")) {
+      scenario.seed = tokens.number("a seed", Number.MAX_SAFE_INTEGER);
+    } else if (tokens.accept("reorder messages")) {
+      scenario.reorders = true;
+    } else if (tokens.accept("duplicate messages")) {
+      scenario.duplicates = true;
+    } else if (tokens.accept("encode messages")) {
+      scenario.encodes = true;
+    } else if (tokens.accept("set")) {
       const { name, value } = parseParam(tokens);
       this.params.set(name, value);
-    } else if (tokens.accept("change"))
+    } else if (tokens.accept("change")) {
       scenario.settingsChanges = [...scenario.settingsChanges, parseSettingsChange(tokens)];
-    else if (tokens.accept("fails with")) this.expectedFailures.push(parseExpectedFailure(tokens));
-    else return false;
+    } else if (tokens.accept("fails with")) {
+      this.expectedFailures.push(parseExpectedFailure(tokens));
+    } else {
+      return false;
+    }
     return true;
   }
 
   private parseTiming(tokens: Tokens): boolean {
     const { scenario } = this;
-    if (tokens.accept("links")) scenario.links = tokens.range();
-    else if (tokens.accept("jitter")) scenario.jitter = tokens.duration();
-    else if (tokens.accept("execution takes")) scenario.execution = tokens.range();
-    else if (tokens.accept("disk takes")) scenario.disk = tokens.range();
-    else if (tokens.accept("verification takes")) scenario.verification = tokens.range();
-    else if (tokens.accept("no speculation")) this.setSpeculation(tokens, "off");
-    else if (tokens.accept("speculation is late by"))
+    if (tokens.accept("links")) {
+      scenario.links = tokens.range();
+    } else if (tokens.accept("jitter")) {
+      scenario.jitter = tokens.duration();
+    } else if (tokens.accept("execution takes")) {
+      scenario.execution = tokens.range();
+    } else if (tokens.accept("disk takes")) {
+      scenario.disk = tokens.range();
+    } else if (tokens.accept("verification takes")) {
+      scenario.verification = tokens.range();
+    } else if (tokens.accept("no speculation")) {
+      this.setSpeculation(tokens, "off");
+    } else if (tokens.accept("speculation is late by")) {
       this.setSpeculation(tokens, { delayMax: tokens.duration() });
-    else if (tokens.accept("clocks are off by")) scenario.clockOffsetMax = tokens.duration();
-    else return false;
+    } else if (tokens.accept("clocks are off by")) {
+      scenario.clockOffsetMax = tokens.duration();
+    } else {
+      return false;
+    }
     return true;
   }
 
   private setSpeculation(tokens: Tokens, speculation: HostTraits["speculation"]): void {
     tokens.expect("at");
-    for (const host of tokens.numbers("a host number", this.maxHostNumber(tokens)))
+    for (const host of tokens.numbers("a host number", this.maxHostNumber(tokens))) {
       this.speculation.set(host, speculation);
+    }
   }
 
   private parseMembership(tokens: Tokens): boolean {
@@ -135,15 +154,19 @@ class ScenarioParser {
       const hosts = tokens.numbers("a host number", this.maxHostNumber(tokens));
       const adversary = tokens.accept("running") ? parseAdversary(tokens) : undefined;
       for (const it of hosts) this.byzantine.set(it, adversary);
-    } else if (tokens.accept("twin of")) this.twins.push(this.keyNumber(tokens, host()));
-    else if (tokens.accept("joins at height")) this.join(tokens);
-    else if (tokens.accept("remove")) {
+    } else if (tokens.accept("twin of")) {
+      this.twins.push(this.keyNumber(tokens, host()));
+    } else if (tokens.accept("joins at height")) {
+      this.join(tokens);
+    } else if (tokens.accept("remove")) {
       const leaver = this.keyNumber(tokens, host());
       tokens.expect("at height");
       this.setChanges.push({ ...change, leaver, height: tokens.number("a height") });
-    } else if (tokens.accept("suspension at height"))
+    } else if (tokens.accept("suspension at height")) {
       this.setChanges.push({ ...change, suspends: true, height: tokens.number("a height") });
-    else return false;
+    } else {
+      return false;
+    }
     return true;
   }
 
@@ -188,8 +211,9 @@ class ScenarioParser {
         params: paramsOf({ ...scenario, validators }),
         genesis: { validators: { length: validators } },
       };
-      for (const { settings } of scenario.settingsChanges)
+      for (const { settings } of scenario.settingsChanges) {
         checkParams(epochParams(base, RULES, { ...DEFAULT_SETTINGS, ...settings }, validators));
+      }
     } catch (thrown) {
       throw thrown instanceof AssertionFailed ? new ScenarioError(1, thrown.message) : thrown;
     }
@@ -200,8 +224,9 @@ class ScenarioParser {
 function parseAdversary(tokens: Tokens): string {
   const names = [...ADVERSARIES.keys()].filter((it) => it !== TWINS);
   const name = tokens.word("an adversary name");
-  if (!names.includes(name))
+  if (!names.includes(name)) {
     throw tokens.error(`unknown adversary "${name}", expected one of ${names.join(", ")}`);
+  }
   return name;
 }
 
@@ -211,8 +236,9 @@ function parseExpectedFailure(tokens: Tokens): ExpectedFailure {
   tokens.expect("by");
   const name = tokens.word("a violation name");
   const violation = VIOLATION_NAMES.find((it) => it === name);
-  if (violation === undefined)
+  if (violation === undefined) {
     throw tokens.error(`unknown violation "${name}", expected one of ${VIOLATION_NAMES.join(", ")}`);
+  }
   return { plantedFault, violation };
 }
 
@@ -249,8 +275,9 @@ function parseParam(tokens: Tokens): { readonly name: string; readonly value: bi
 function parseSettingsChange(tokens: Tokens): SettingsChange {
   const defaults = new Map(Object.entries(DEFAULT_SETTINGS));
   const name = tokens.word("a setting name");
-  if (!defaults.has(name))
+  if (!defaults.has(name)) {
     throw tokens.error(`unknown setting "${name}", expected one of ${[...defaults.keys()].join(", ")}`);
+  }
   tokens.expect("to");
   const isDuration = name === "viewTimeout" || name === "idleInterval";
   const parseValue = () => (isDuration ? Duration.of(BigInt(tokens.duration())) : tokens.number("a value"));

@@ -49,8 +49,9 @@ export function findLostBlock(
   if (replica.diagnosis !== undefined) return replica.diagnosis;
   for (const { number } of cluster.hosts.filter((it) => it.isCorrect)) {
     const seen = observer.at(number);
-    if (seen.final > replica.height)
+    if (seen.final > replica.height) {
       return `height ${seen.final} is final, but the disks end at ${replica.height}`;
+    }
     const changed = [...blocks].find(([height, hash]) => (seen.blocks.get(height) ?? hash) !== hash);
     if (changed !== undefined) return `host ${number} delivered another block at height ${changed[0]}`;
   }

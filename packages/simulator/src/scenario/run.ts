@@ -123,8 +123,9 @@ export class ScenarioRun {
     const { scheduler, network, prng } = this.cluster.world;
     this.gate = new ScriptedGate(scheduler, network, prng.fork("gate"), protocol.messageRoles);
     const recorder = { kinds: "all", observe: (event: RunEvent) => this.record(event) } as const;
-    for (const it of [recorder, this.observer, this.counter, ...(options.listeners ?? [])])
+    for (const it of [recorder, this.observer, this.counter, ...(options.listeners ?? [])]) {
       this.cluster.listen(it);
+    }
     // Start the hosts before the first step.
     this.cluster.run(0);
   }
@@ -143,8 +144,9 @@ export class ScenarioRun {
     if (waiting === undefined || this.awaited !== undefined || stageOf(event) !== waiting.stage) return;
     if (waiting.kind === "wait") {
       const packet = packetOf(event);
-      if (packet !== undefined && matches(waiting.filter, packet, this.options.protocol.messageRoles))
+      if (packet !== undefined && matches(waiting.filter, packet, this.options.protocol.messageRoles)) {
         this.awaited = packet.from;
+      }
     } else if (waiting.hosts?.includes(event.host) !== false) this.awaited = event.host;
   }
 
@@ -238,8 +240,9 @@ export class ScenarioRun {
     for (const [host, jumps] of Map.groupBy([...this.clockJumps], (it) => it.host)) {
       const by = jumps.reduce((sum, it) => sum - it.by, 0);
       // N-20: a node starts its replica again when a wrong clock is corrected. Healing restarts the host.
-      if (Math.abs(by) > toSimTime(plan.params.clockAheadMax))
+      if (Math.abs(by) > toSimTime(plan.params.clockAheadMax)) {
         cluster.apply({ kind: "crash", hosts: [host], at: now });
+      }
       if (by !== 0) this.jumpClock(host, by);
     }
     this.gate.heal();
@@ -277,8 +280,9 @@ export class ScenarioRun {
   }
 
   private isMet({ line, text }: Step, mismatch: string | undefined): boolean {
-    if (mismatch !== undefined)
+    if (mismatch !== undefined) {
       this.unmet.push({ property: "expectation", detail: `line ${line}: ${text}: ${mismatch}` });
+    }
     return mismatch === undefined;
   }
 
@@ -301,9 +305,11 @@ export class ScenarioRun {
       this.transactions.set(name, group);
       // If `every` is 0, all transactions are submitted before the next step. Otherwise the submissions
       // continue while later steps run.
-      if (every === 0) group.push(this.cluster.submit(first));
-      else
+      if (every === 0) {
+        group.push(this.cluster.submit(first));
+      } else {
         this.cluster.scheduleSubmission({ ...first, at: first.at + index * every }, (it) => group.push(it));
+      }
     }
   }
 

@@ -62,8 +62,9 @@ export class Tokens {
   }
 
   expect(phrase: string): void {
-    if (!this.accept(phrase))
+    if (!this.accept(phrase)) {
       throw this.error(`expected "${phrase}", got "${this.next ?? "end of statement"}"`);
+    }
   }
 
   number(label: string, max: number = NUMBER_MAX): number {

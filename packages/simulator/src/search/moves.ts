@@ -181,7 +181,8 @@ export class Moves {
     kinds = "everything",
     isMutual = this.prng.chance(0.7),
   ): Statements {
-    const [inside, outside] = [hosts.join(" "), this.others(hosts).join(" ")];
+    const inside = hosts.join(" ");
+    const outside = this.others(hosts).join(" ");
     const action = this.prng.pick(["drop", "drop", "hold"]);
     const links = this.prng.shuffle([`from ${inside} to ${outside}`, `from ${outside} to ${inside}`]);
     for (const link of links.slice(0, isMutual ? 2 : 1)) yield `${action} ${kinds} ${link}`;
@@ -214,8 +215,9 @@ export class Moves {
     yield `crash ${hosts.join(" ")}`;
     if (this.prng.chance(0.4)) yield* this.pause();
     // The host then votes while it is still executing the blocks in its WAL.
-    if (this.prng.chance(0.25))
+    if (this.prng.chance(0.25)) {
       yield `slow execution ${this.prng.pick([50, 500, 2_000])} times at ${hosts.join(" ")}`;
+    }
     if (this.prng.chance(0.9)) yield `restart ${hosts.join(" ")}`;
     yield* this.pause();
   }
@@ -294,13 +296,15 @@ export class Moves {
     const views = prng.between(1, 3);
     for (let view = first; view < first + views; view++) {
       const isInside = this.hosts.map(() => prng.chance(0.5));
-      for (const twin of this.twins)
+      for (const twin of this.twins) {
         isInside[twin] = isInside[plan.hosts[twin]?.key ?? 0] === prng.chance(0.1);
+      }
       const inside = this.hosts.filter((it) => isInside[it]);
       if (prng.chance(0.2) || inside.length === 0) yield `drop preprepare newView of view ${view}`;
       else yield* this.isolate(inside, `preprepare prepare commit newView of view ${view}`, true);
-      if (prng.chance(0.6))
+      if (prng.chance(0.6)) {
         yield `drop ${prng.pick(["prepare", "commit committed"])} of view ${view} to ${this.some().join(" ")}`;
+      }
     }
     for (let view = first; view < first + views; view++) {
       yield* this.load();
@@ -346,10 +350,12 @@ export class Moves {
   /** E-1: produces blocks until the first epoch has ended, and then makes any moves. */
   *inLaterEpoch(): Statements {
     const { prng, run } = this;
-    for (let i = 0; i < 2 * (this.params.window + 2) && run.cluster.newestState.epoch === 0; i++)
+    for (let i = 0; i < 2 * (this.params.window + 2) && run.cluster.newestState.epoch === 0; i++) {
       yield `submit A to ${prng.pick(this.correct)}, wait until final of height ${run.cluster.newestState.height + 1} is sent within 2 s, run 50 ms`;
-    for (let count = prng.between(1, 2); count > 0; count--)
+    }
+    for (let count = prng.between(1, 2); count > 0; count--) {
       yield* prng.chance(0.5) ? this.decideAtOneHost() : prng.pick(this.all(false))();
+    }
   }
 
   /** P-4: one host alone delivers a block, and the others change the view without it. */
@@ -410,8 +416,9 @@ export class Moves {
       : `wait until checkpoint at ${host} is ${stage} within 2 s`;
     const hosts = prng.chance(0.6) ? [host] : this.correct;
     // The second crash interrupts the recovery.
-    if (prng.chance(0.3))
+    if (prng.chance(0.3)) {
       yield `crash ${host}, restart ${host}, wait until checkpoint at ${host} is synced within 50 ms`;
+    }
     yield* this.crash(hosts);
   }
 
@@ -430,8 +437,9 @@ export class Moves {
     yield prng.chance(0.5) ? `crash ${host}` : `drop everything to ${host}`;
     const missed = this.params.retainedHeights + prng.between(2, 4);
     const target = cluster.newestState.height + missed;
-    for (let i = 0; i < 2 * missed && cluster.newestState.height < target; i++)
+    for (let i = 0; i < 2 * missed && cluster.newestState.height < target; i++) {
       yield `submit A to ${prng.pick(others)}, wait until final of height ${cluster.newestState.height + 1} is sent within 1 s, run 50 ms`;
+    }
     const correct = this.correct.join(" ");
     // The peers then serve the snapshots that they have restored.
     if (prng.chance(0.25)) yield `crash ${correct}, restart ${correct}`;
@@ -491,8 +499,9 @@ export class Moves {
   /** O-2: the chain pauses until a later transaction may be forgotten, while an earlier one may not. */
   *expireOutOfOrder(): Statements {
     yield "run 300 ms";
-    for (const share of [0.9, 0.3])
+    for (const share of [0.9, 0.3]) {
       yield `submit A to ${this.prng.pick(this.correct)} valid ${share * SHORT_TTL_MS} ms, run 300 ms`;
+    }
     yield `run ${1.3 * SHORT_TTL_MS} ms`;
     yield* this.load(3, 150);
     yield "run 500 ms";
@@ -512,8 +521,9 @@ export class Moves {
         this.oddTransactions(),
       ]);
       // Transactions do not always expire in the order of their blocks.
-      for (const share of prng.shuffle([0.3, 0.9]))
+      for (const share of prng.shuffle([0.3, 0.9])) {
         yield `submit A to ${prng.pick(this.correct)} valid ${share * SHORT_TTL_MS} ms, run 150 ms`;
+      }
       if (prng.chance(0.5)) yield `run 300 ms, crash ${host}, restart ${host}`;
       yield `run ${Math.round(SHORT_TTL_MS * prng.pick([0.3, 0.6, 1.4, 1.4]))} ms`;
       yield `restart ${host}, heal`;
@@ -602,8 +612,9 @@ export class Moves {
     const needed =
       plan.validators - new Committee(Epoch.min, this.run.cluster.world.genesis.validators).quorum + 1;
     const intact = this.hostsWhere((it) => it.isCorrect && !it.hasLostWal);
-    if (plan.setChanges.length === 0 && intact.length >= needed)
+    if (plan.setChanges.length === 0 && intact.length >= needed) {
       yield `expect recoverable at ${this.prng.shuffle(intact).slice(0, needed).join(" ")}`;
+    }
   }
 
   /** Ends the faults with one that never heals, so that the recovery needs every other validator. */

@@ -83,8 +83,9 @@ export class ProtocolStates implements RunListener {
   }
 
   observe(event: RunEvent): void {
-    if (event.kind === "started" && event.correct && !this.hosts.has(event.host))
+    if (event.kind === "started" && event.correct && !this.hosts.has(event.host)) {
       this.hosts.set(event.host, new HostState());
+    }
     const host = this.hosts.get(event.host);
     if (host === undefined) return;
     const name = this.update(host, event);
@@ -133,8 +134,9 @@ export class ProtocolStates implements RunListener {
       case "delivered":
         host.delivered = event.block.height;
         this.enterEpoch(host, event.block.epoch);
-        if (event.block.epoch > this.epoch)
+        if (event.block.epoch > this.epoch) {
           [this.epoch, this.epochStart, this.view] = [host.epoch, host.delivered - 1, host.view];
+        }
         return undefined;
       case "adopted":
         this.reach("snapshot adopted", event.height > host.delivered);

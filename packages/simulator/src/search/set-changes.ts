@@ -66,8 +66,9 @@ export function* drawSetChanges(
     if (
       changes.some((it) => it.leaver === leaver) ||
       !staysWithinFaultBound([...changes, change], validators, faulty)
-    )
+    ) {
       continue;
+    }
     changes.push(change);
     yield `remove ${leaver} at height ${height()}`;
   }

@@ -69,10 +69,11 @@ function* drawTiming(prng: Prng, isLong: boolean): Generator<string> {
 /** P-11: the validators of one run send their FINALs at different stages. */
 function* drawSpeculation(prng: Prng, validators: number): Generator<string> {
   const share = prng.pick([0, 0, 0.3, 0.6, 1]);
-  for (const host of range(validators).filter(() => prng.chance(share)))
+  for (const host of range(validators).filter(() => prng.chance(share))) {
     yield prng.chance(0.5)
       ? `no speculation at ${host}`
       : `speculation is late by ${prng.pick([5, 50, 2_000])} ms at ${host}`;
+  }
 }
 
 /** Lowers some limits to values that a short run can reach. */
@@ -97,14 +98,17 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
     if (prng.chance(0.5) && prunes) yield `set retainedHeights ${Math.max(2 * window, every)}`;
   }
   // S-6: an adversary must be able to fill a lane within one run.
-  if (hasShortLanes)
+  if (hasShortLanes) {
     yield `set batchSightingsMax ${prng.between(8, 24)}, set liveMax ${prng.between(96, 400)}`;
-  else yield* [...maybe("batchSightingsMax", 2, 16), ...maybe("liveMax", 1_024, 2_048)];
+  } else {
+    yield* [...maybe("batchSightingsMax", 2, 16), ...maybe("liveMax", 1_024, 2_048)];
+  }
 }
 
 /** E-10: some changes fall within one window, so that a later one replaces or reverts a pending one. */
 function* drawSettingsChanges(prng: Prng, isLong: boolean): Generator<string> {
-  let [height, version] = [0, 1];
+  let height = 0;
+  let version = 1;
   for (let count = prng.between(1, 4); count > 0; count--) {
     height += prng.between(1, isLong ? 8 : 3);
     const [name, value] = prng.pick([
@@ -144,8 +148,9 @@ export function* drawSettings(
     yield `set epochHeights ${window + prng.between(1, isLong ? 16 : 4)}`;
     if (validators >= 4) yield* drawSetChanges(prng, { validators, adversaries, hasJoiner });
   }
-  for (const [key, name] of adversaries)
+  for (const [key, name] of adversaries) {
     yield name === TWINS ? `twin of ${key}` : `byzantine ${key} running ${name}`;
+  }
   yield* drawTiming(prng, isLong);
   yield* drawSpeculation(prng.fork("speculation"), validators);
   // Heartbeats are most of a run's messages.

@@ -41,15 +41,17 @@ export function shrink(
     onProgress?.(best);
     return true;
   };
-  for (let before: Failure | undefined; before !== best; ) {
+  for (let before: Failure | undefined; before !== best;) {
     before = best;
     for (const size of [8, 4, 2, 1]) {
       // Later statements go first, because removing them leaves the earlier part of the run unchanged.
-      for (let at = best.statements.length - size; at >= 0; at -= size)
+      for (let at = best.statements.length - size; at >= 0; at -= size) {
         attempt(best.statements.toSpliced(at, size));
+      }
     }
-    for (const [at, statement] of best.statements.entries())
+    for (const [at, statement] of best.statements.entries()) {
       simplifications(statement).some((it) => attempt(best.statements.with(at, it)));
+    }
   }
   return best;
 }

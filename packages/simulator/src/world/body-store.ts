@@ -129,8 +129,9 @@ export class BodyStore {
 
   /** Recovers the bodies in the WAL. The blocks above the recovered state were not durable. */
   restore(records: readonly WalRecord[], stateHeight: Height): void {
-    for (const [transaction, height] of this.inBlocks)
+    for (const [transaction, height] of this.inBlocks) {
       if (height > stateHeight) this.inBlocks.delete(transaction);
+    }
     for (const record of records) {
       const transaction = record.kind === "body" ? this.ports.pool.find(record.transaction.txid) : undefined;
       if (transaction === undefined) continue;

@@ -45,8 +45,9 @@ export class Mixer {
   }
 
   reset(): this {
-    for (let lane = 0; lane < LANES; lane++)
+    for (let lane = 0; lane < LANES; lane++) {
       this.lanes[lane] = must(INITIAL_STATE[lane], "an initial lane value");
+    }
     this.at = 0;
     return this;
   }

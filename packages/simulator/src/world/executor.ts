@@ -153,8 +153,9 @@ export class Executor {
     const sample = this.prng.fraction();
     const { min, perTransaction, spread } = this.speed;
     const jitter = spread * sample * sample * sample;
-    if (task.kind === "adopt")
+    if (task.kind === "adopt") {
       return this.states.has(task.finality.height) ? min : INSTALL_FACTOR * (min + jitter);
+    }
     const time = min + perTransaction * task.block.transactions.length + jitter;
     const isExecuted = this.speculated !== undefined && equalBytes(this.speculated, task.block.blockHash);
     return isExecuted ? time * STORE_SHARE : time;
@@ -198,8 +199,9 @@ export class Executor {
 
   private stateAfter(block: Block, how: "delivered" | "speculated"): ModelState | undefined {
     const parent = this.states.get(block.height - 1);
-    if (parent !== undefined && equalBytes(parent.blockHash, block.parentBlockHash))
+    if (parent !== undefined && equalBytes(parent.blockHash, block.parentBlockHash)) {
       return this.ledger.apply(parent, block);
+    }
     this.ports.onInvalidBlock(
       `the block ${how} at height ${block.height} does not extend the previous block`,
     );

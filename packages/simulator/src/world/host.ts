@@ -280,12 +280,14 @@ export class Host implements Endpoint {
     if (needed === undefined) return;
     const step = () =>
       this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
-    if (this.resources === undefined || from === this) step();
-    else
+    if (this.resources === undefined || from === this) {
+      step();
+    } else {
       this.resources.verifyMessage(
         verification.signaturesIn(needed, this.committees.known),
         this.unlessStopped(step),
       );
+    }
   }
 
   /** M-5: the checker does not see the message, so it reports any vote that depends on it as unjustified. */
@@ -342,10 +344,11 @@ export class Host implements Endpoint {
     const { events } = this.world;
     const body = message.kind === "batch" ? message.batch : message;
     const signed = message.kind === "custom" ? message.signers : "signature" in body ? [body] : [];
-    if (signed.some((it) => this.freshSignatures.delete(it.signature)))
+    if (signed.some((it) => this.freshSignatures.delete(it.signature))) {
       events.emit({ at: events.at, host: this.number, kind: "signed", message });
-    else if (message.kind === "complaint")
+    } else if (message.kind === "complaint") {
       events.emit({ at: events.at, host: this.number, kind: "complaintRepeated" });
+    }
   }
 
   private perform(effect: Effect): void {
@@ -355,8 +358,9 @@ export class Host implements Endpoint {
       case "persist":
         this.persist(effect.record);
         // P-13: a COMMIT may be sent later, or never.
-        if (effect.record.kind === "sent" && effect.record.message.kind === "commit")
+        if (effect.record.kind === "sent" && effect.record.message.kind === "commit") {
           this.reportSignature(effect.record.message);
+        }
         if (effect.record.kind === "checkpoint") this.checkpoint(effect.record.checkpoint);
         break;
       case "trust":
@@ -382,8 +386,9 @@ export class Host implements Endpoint {
         this.bodies.mempool.release(effect.txids);
         break;
       case "dropped":
-        for (const txid of this.bodies.mempool.dropped(effect.refs))
+        for (const txid of this.bodies.mempool.dropped(effect.refs)) {
           this.observe({ kind: "observe", event: { kind: "declined", txid, reason: "OVERDUE" } });
+        }
         break;
       case "deliver":
         this.bodies.delivered(effect.block.height, effect.block.transactions);
@@ -408,8 +413,9 @@ export class Host implements Endpoint {
         this.after(0, () => this.accuse(effect.against));
         break;
       case "observe":
-        if (effect.event.kind === "declined")
+        if (effect.event.kind === "declined") {
           this.bodies.mempool.declined(effect.event.txid, effect.event.reason);
+        }
         this.observe(effect);
         break;
       case "halt":
@@ -423,8 +429,9 @@ export class Host implements Endpoint {
   private persist(record: WalRecord): void {
     const { events } = this.world;
     this.disk.append(record);
-    if (events.wants("persisted"))
+    if (events.wants("persisted")) {
       events.emit({ at: events.at, host: this.number, kind: "persisted", record });
+    }
   }
 
   private checkpoint(checkpoint: Checkpoint): void {
@@ -502,8 +509,9 @@ export class Host implements Endpoint {
 
   private observe({ event: replicaEvent }: Extract<Effect, { readonly kind: "observe" }>): void {
     const { events } = this.world;
-    if (events.wants("replicaEvent"))
+    if (events.wants("replicaEvent")) {
       events.emit({ at: events.at, host: this.number, kind: "replicaEvent", replicaEvent });
+    }
   }
 
   private executed(state: ModelState): void {
@@ -632,8 +640,9 @@ export class Host implements Endpoint {
       },
       sendBody: (transaction, to) => {
         for (const key of to) {
-          for (const endpoint of world.endpointsOf(key))
+          for (const endpoint of world.endpointsOf(key)) {
             world.sendBodies(this, endpoint, [transaction], "bundle");
+          }
         }
       },
     };
@@ -668,8 +677,9 @@ class CommitteeHistory {
 
   learn(state: ModelState): void {
     this.current = this.learnSet(state.epoch, state.validators);
-    if (state.epoch + 1 !== this.adoptedEpoch)
+    if (state.epoch + 1 !== this.adoptedEpoch) {
       this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators, state.nextSettings.version);
+    }
   }
 
   /** Y-1: a checkpoint's committee is final, even if an earlier block is still being executed. */

@@ -185,8 +185,9 @@ export class ModelLedger {
       .filter((it) => it.joiner === undefined || present.includes(it.joiner))
       .flatMap((it) => (it.leaver === undefined ? [] : [it.leaver]));
     let { nextSettings } = parent;
-    for (const { height, settings } of this.votes)
+    for (const { height, settings } of this.votes) {
       if (height === block.height) nextSettings = { ...nextSettings, ...settings };
+    }
     const state = {
       height: block.height,
       epoch: block.epoch,
@@ -213,8 +214,9 @@ export class ModelLedger {
     const suspended = [...parent.suspended];
     for (const { txid, expired } of block.transactions) {
       const accused = expired ? undefined : this.transactions.accusedBy(txid);
-      if (accused !== undefined && signers.includes(accused) && !suspended.includes(accused))
+      if (accused !== undefined && signers.includes(accused) && !suspended.includes(accused)) {
         suspended.push(accused);
+      }
     }
     return suspended;
   }
@@ -227,8 +229,9 @@ export class ModelLedger {
   ): readonly AdmittedJoiner[] {
     const admitted = [...parent.joiners];
     for (const { height, joiner } of changes) {
-      if (joiner !== undefined && height === block.height)
+      if (joiner !== undefined && height === block.height) {
         admitted.push({ key: joiner, horizon: block.horizon });
+      }
     }
     return admitted.filter((it) => !validators.includes(it.key));
   }

@@ -141,8 +141,9 @@ export class Resources {
   chargeStep(input: Input, effects: readonly Effect[]): void {
     const { costs, consensus } = this;
     if (input.kind === "checked") consensus.charge(costs.arrival * input.bodies.length);
-    if (input.kind === "message" && input.message.kind === "batch")
+    if (input.kind === "message" && input.message.kind === "batch") {
       consensus.charge(costs.sighting * input.message.batch.sightings.length);
+    }
     for (const effect of effects) if (effect.kind === "deliver") consensus.charge(costs.block);
     const due = costs.backgroundShare * this.foregroundTime - this.backgroundStarted;
     if (due < BACKGROUND_JOB) return;

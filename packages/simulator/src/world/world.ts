@@ -93,8 +93,9 @@ class VerificationCache {
     const cache = this.cache.get(message);
     const result =
       cache !== undefined && isReusable(cache, known) ? cache.result : this.verify(message, known);
-    if (isRejection(result))
+    if (isRejection(result)) {
       this.rejectionCounts.set(result.code, (this.rejectionCounts.get(result.code) ?? 0) + 1);
+    }
     return result;
   }
 

@@ -46,8 +46,9 @@ const STATUS_LEVELS = [
 function rejectionsOf(report: XmlElement, reader: StatementReader): readonly Rejection[] {
   const codes = descendants(report, "StsRsnInf").flatMap((it) => textAt(it, "Rsn", "Cd") ?? []);
   const reasons = [...new Set(codes)].toSorted((a, b) => (a < b ? -1 : 1));
-  if (reasons.join().length > SHARED_CHARACTERS_MAX)
+  if (reasons.join().length > SHARED_CHARACTERS_MAX) {
     reader.fail(report, `the reason codes have more than ${SHARED_CHARACTERS_MAX} characters`);
+  }
   const isConclusive = reasons.length > 0 && !reasons.some((it) => INCONCLUSIVE_REASON.test(it));
   const ids = STATUS_LEVELS.flatMap(([level, status, id]) =>
     descendants(report, level)
@@ -70,7 +71,8 @@ export function requireBankFileSize(source: string, bytes: number): void {
 /** `source` names the file in errors. */
 export function readBankFile(source: string, bytes: Uint8Array): BankFile {
   requireBankFileSize(source, bytes.length);
-  const [root, reader] = [parseXml(source, bytes), new StatementReader(source)];
+  const root = parseXml(source, bytes);
+  const reader = new StatementReader(source);
   // Some banks wrap the document in an envelope with a header.
   const documents = root.name === "Document" ? [root] : descendants(root, "Document");
   const [document, second] = documents;

@@ -23,7 +23,8 @@ export function iso20022Document(name: string, message: XmlElement): string {
 
 export function creditTransferXml(transfer: CreditTransfer): string {
   const { id, amount, currency, debtor, creditor } = transfer;
-  const [time, isSepa] = [transfer.createdAt.toISOString(), currency === "EUR"];
+  const time = transfer.createdAt.toISOString();
+  const isSepa = currency === "EUR";
   const totals = [leaf("NbOfTxs", "1"), leaf("CtrlSum", amount)];
   const bank = leaf("BICFI", debtor.bic) ?? element("Othr", leaf("Id", "NOTPROVIDED"));
   const header = element(

@@ -68,7 +68,8 @@ export interface BankStatement {
 
 /** Undefined if the amount has more decimals than the currency, or is too large. */
 export function toMinorUnits({ value }: BankAmount, decimals: number): number | undefined {
-  const [scaled, unit] = [value * 10n ** BigInt(decimals), 10n ** BigInt(BANK_DECIMALS)];
+  const scaled = value * 10n ** BigInt(decimals);
+  const unit = 10n ** BigInt(BANK_DECIMALS);
   const minorUnits = Number(scaled / unit);
   return scaled % unit === 0n && Number.isSafeInteger(minorUnits) ? minorUnits : undefined;
 }
@@ -111,7 +112,8 @@ function isDirectDebit(element: XmlElement | undefined): boolean {
 
 /** The parts of a transaction that its detail supplies. `entry` is given only if it has no other transaction. */
 function describe(detail: XmlElement | undefined, entry: XmlElement | undefined, party: "Dbtr" | "Cdtr") {
-  const [parties, info] = [childAt(detail, "RltdPties"), childAt(detail, "RmtInf")];
+  const parties = childAt(detail, "RltdPties");
+  const info = childAt(detail, "RmtInf");
   const ids = ["EndToEndId", "InstrId", "PmtInfId"].map((it) => referenceAt(detail, "Refs", it));
   const structured = childrenNamed(info, "Strd").flatMap((it) => [
     textAt(it, "CdtrRefInf", "Ref"),
@@ -174,14 +176,17 @@ export class StatementReader {
   }
 
   private entry(entry: XmlElement): readonly BankTransaction[] {
-    const [total, isCredit] = [this.amount(this.onlyChild(entry, "Amt")), this.isCredit(entry)];
+    const total = this.amount(this.onlyChild(entry, "Amt"));
+    const isCredit = this.isCredit(entry);
     // Version 7 moved the status into `Cd`.
     const status = textAt(entry, "Sts", "Cd") ?? this.onlyChild(entry, "Sts").text;
     if (status === "INFO") return [];
-    const [details, batches] = [descendants(entry, "TxDtls"), descendants(entry, "Btch")];
+    const details = descendants(entry, "TxDtls");
+    const batches = descendants(entry, "Btch");
     const entryReference = referenceAt(entry, "AcctSvcrRef");
-    if ((entryReference?.length ?? 0) > SHARED_CHARACTERS_MAX)
+    if ((entryReference?.length ?? 0) > SHARED_CHARACTERS_MAX) {
       this.fail(entry, `<AcctSvcrRef> has more than ${SHARED_CHARACTERS_MAX} characters`);
+    }
     const isCollected = isDirectDebit(entry);
     const isReversed = ["true", "1"].includes(textAt(entry, "RvslInd") ?? "") || isReturn(entry);
     const transaction = (amount: BankAmount, detail?: XmlElement, index = 0): BankTransaction => ({
@@ -200,13 +205,14 @@ export class StatementReader {
     });
     const announced = batches.reduce((count, it) => count + Number(textAt(it, "NbOfTxs") ?? 1), 0);
     // The amount of a single detail can be in another currency, or include charges. The entry has what was booked.
-    if (details.length <= 1 && !(announced > 1))
+    if (details.length <= 1 && !(announced > 1)) {
       return [
         {
           ...transaction(total, details[0]),
           ...describe(details[0], entry, isCredit ? "Dbtr" : "Cdtr"),
         },
       ];
+    }
     const parts = details.flatMap((detail, index) => {
       const amount = this.shareOf(detail, total.currency, isCredit);
       return amount === undefined ? [] : [transaction(amount, detail, index)];
@@ -230,8 +236,9 @@ export class StatementReader {
   private amount(element: XmlElement): BankAmount {
     const [match, whole = "", fraction = ""] = DECIMAL.exec(element.text) ?? [];
     const currency = element.attributes.get("Ccy") ?? "";
-    if (match === undefined || !/\d/.test(match))
+    if (match === undefined || !/\d/.test(match)) {
       this.fail(element, `expected an amount without a sign and with at most ${BANK_DECIMALS} decimals`);
+    }
     if (!/^[A-Z]{3}$/.test(currency)) this.fail(element, "the amount has no currency code in Ccy");
     return { value: BigInt(whole + fraction.padEnd(BANK_DECIMALS, "0")), currency };
   }

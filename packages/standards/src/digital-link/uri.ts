@@ -36,8 +36,9 @@ export function labelUrl(base: string, token: string, gtin: DigitalLink | undefi
     gtin === undefined ||
     base.endsWith(".html") ||
     [gtin.batch, gtin.serial].some((it) => it && DOT_SEGMENT.test(it))
-  )
+  ) {
     return pageUrl(base, token);
+  }
   return base.replace(/\/$/, "") + digitalLinkPath({ ...gtin, token });
 }
 

@@ -25,15 +25,17 @@ function problemOf(value: Json, depth: number): string | undefined {
   if (depth > DEPTH_MAX) return `is nested more than ${DEPTH_MAX} levels deep`;
   // Serialising the event again would turn 1e999 into null.
   if (typeof value === "number" && !Number.isFinite(value)) return "has a number out of range";
-  if (isJsonObject(value) && Object.keys(value).some((it) => it.length > NAME_CHARS_MAX))
+  if (isJsonObject(value) && Object.keys(value).some((it) => it.length > NAME_CHARS_MAX)) {
     return `has a field name of more than ${NAME_CHARS_MAX} characters`;
+  }
   return undefined;
 }
 
 function contextProblemOf(value: Json): string | undefined {
   if (!isJsonObject(value) || !("@context" in value)) return undefined;
-  if (JSON.stringify(valuesAt(value, "@context")).length > CONTEXT_CHARS_MAX)
+  if (JSON.stringify(valuesAt(value, "@context")).length > CONTEXT_CHARS_MAX) {
     return `has a @context of more than ${CONTEXT_CHARS_MAX} characters`;
+  }
   const hasLongNamespace = [...namespacesOf(value).values()].some((it) => it.length > NAME_CHARS_MAX);
   return hasLongNamespace ? `has a namespace of more than ${NAME_CHARS_MAX} characters` : undefined;
 }
@@ -65,9 +67,13 @@ export function boundsProblem(document: Json): string | undefined {
   for (const { value, name, depth } of values) {
     const problem = problemOf(value, depth);
     if (problem !== undefined) return `the document ${problem}`;
-    for (const [key, child] of typeof value === "object" && value !== null ? Object.entries(value) : [])
-      if (values.push({ value: child, name: isJsonArray(value) ? name : key, depth: depth + 1 }) > VALUES_MAX)
+    for (const [key, child] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
+      if (
+        values.push({ value: child, name: isJsonArray(value) ? name : key, depth: depth + 1 }) > VALUES_MAX
+      ) {
         return `the document has more than ${VALUES_MAX} values`;
+      }
+    }
   }
   const problem =
     values.map((it) => contextProblemOf(it.value)).find((it) => it !== undefined) ?? namesProblemOf(values);

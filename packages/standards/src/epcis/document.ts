@@ -66,8 +66,9 @@ export function validateEpcisDocument(document: Json): readonly string[] {
   const outOfBounds = boundsProblem(document) ?? copiedContextProblem(document, eventListOf(document).length);
   if (outOfBounds !== undefined) return [outOfBounds];
   const problems: string[] = [];
-  for (const problem of (isQueryDocument(document) ? queryDocument : captureDocument)(document, ""))
+  for (const problem of (isQueryDocument(document) ? queryDocument : captureDocument)(document, "")) {
     if (problems.push(problem) === PROBLEMS_MAX) break;
+  }
   return problems;
 }
 

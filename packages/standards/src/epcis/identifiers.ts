@@ -96,7 +96,8 @@ function pathOfDigitalLink(uri: string): string | undefined {
   // Any path may precede the primary key, so the pairs are read from the end.
   for (let pairs = 0; pairs < PAIRS_MAX && segments.length >= 2; pairs++) {
     const [name = "", text = ""] = segments.splice(-2);
-    const [ai, value] = [SHORT_NAMES.get(name) ?? name, escapeValue(text)];
+    const ai = SHORT_NAMES.get(name) ?? name;
+    const value = escapeValue(text);
     const [form, ...allowed] = PRIMARY_KEYS.get(ai) ?? [];
     if (form?.test(value)) {
       const kept = allowed.find((it) => qualifiers.has(it)) ?? "";

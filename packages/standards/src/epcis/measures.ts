@@ -26,10 +26,12 @@ export function measurementType(name: string): string {
 }
 
 export function rangeReport(name: string, unit: string, min: number, max: number): JsonObject {
-  const [low, high] = [toCodedMeasure(min, unit), toCodedMeasure(max, unit)];
+  const low = toCodedMeasure(min, unit);
+  const high = toCodedMeasure(max, unit);
   const type = measurementType(name);
-  if (low !== undefined && high !== undefined)
+  if (low !== undefined && high !== undefined) {
     return { type, minValue: low.value, maxValue: high.value, uom: low.uom };
+  }
   return { type, minValue: min, maxValue: max, ...(unit !== "" && { "touchmark:unit": unit }) };
 }
 

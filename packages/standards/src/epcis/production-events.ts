@@ -177,8 +177,9 @@ export const BATCH_MAPPINGS: Mappings = {
       },
       "touchmark:quantity": it.quantity,
     };
-    if (it.origin === "imported" || it.job === undefined)
+    if (it.origin === "imported" || it.job === undefined) {
       return lotEvent(output, { action: "ADD", ...fields });
+    }
     return transformation(it.job, { outputQuantityList: [output], ...transactions(it), ...fields });
   },
   // As with `lot.restored`, this is only for the quantity that no error declaration covers.

@@ -99,20 +99,23 @@ function filtersOf(name: string, values: readonly string[]): readonly EpcisFilte
     return [{ kind: "equals", field: name, values }];
   }
   // In EPCIS, false means that the parameter has no effect.
-  if (name === "EXISTS_errorDeclaration")
+  if (name === "EXISTS_errorDeclaration") {
     return choose(name, single(name, values), ["true", "false"]) === "true"
       ? [{ kind: "exists", field: "errorDeclarationTime" }]
       : [];
+  }
   const [, prefix = "", field = ""] = /^([A-Z]+)_(.+)$/.exec(name) ?? [];
-  const [operator, fields] = [OPERATORS.get(prefix), MATCHED_FIELDS.get(field)];
+  const operator = OPERATORS.get(prefix);
+  const fields = MATCHED_FIELDS.get(field);
   if (prefix === "MATCH" && fields !== undefined) {
     // A search reads all serial numbers of a GTIN each time that it is listed.
     const identifiers = [...new Set(values.map((it) => matchValue(name, it)))];
     return [{ kind: "match", fields, values: identifiers, classes: identifiers.filter(isGtinClass) }];
   }
   const isTimeBound = TIME_FIELDS.includes(field) && (prefix === "GE" || prefix === "LT");
-  if (operator !== undefined && (field === "quantity" || isTimeBound))
+  if (operator !== undefined && (field === "quantity" || isTimeBound)) {
     return [comparison(name, field, operator, single(name, values))];
+  }
   const filter = prefix === "EQ" ? equalityFilter(name, field, values) : undefined;
   if (filter !== undefined) return [filter];
   throw new InputError(
@@ -123,15 +126,18 @@ function filtersOf(name: string, values: readonly string[]): readonly EpcisFilte
 }
 
 function checkSizes(parameters: EpcisParameters): void {
-  if (parameters.length > PARAMETERS_MAX)
+  if (parameters.length > PARAMETERS_MAX) {
     throw new InputError(
       `the query has more than ${PARAMETERS_MAX} parameters`,
       "Use fewer.",
       "QUERY_INVALID",
     );
-  for (const [name, values] of parameters)
-    if (values.length === 0 || values.length > VALUES_MAX || values.includes(""))
+  }
+  for (const [name, values] of parameters) {
+    if (values.length === 0 || values.length > VALUES_MAX || values.includes("")) {
       invalid(quote(name), values.join("|"), `1 to ${VALUES_MAX} values, separated by |`);
+    }
+  }
 }
 
 export function parseEpcisQuery(parameters: EpcisParameters): EpcisQuery {
@@ -146,18 +152,18 @@ export function parseEpcisQuery(parameters: EpcisParameters): EpcisQuery {
     choose(name, text, ["eventTime", "recordTime"] as const),
   );
   const direction = control("orderDirection", (name, text) => choose(name, text, ["ASC", "DESC"]));
-  const [eventCountLimit, maxEventCount] = [
-    control("eventCountLimit", count),
-    control("maxEventCount", count),
-  ];
-  if (orderBy === undefined && (direction !== undefined || eventCountLimit !== undefined))
+  const eventCountLimit = control("eventCountLimit", count);
+  const maxEventCount = control("maxEventCount", count);
+  if (orderBy === undefined && (direction !== undefined || eventCountLimit !== undefined)) {
     throw new InputError("orderDirection and eventCountLimit need orderBy", "Add orderBy.", "QUERY_INVALID");
-  if (eventCountLimit !== undefined && maxEventCount !== undefined)
+  }
+  if (eventCountLimit !== undefined && maxEventCount !== undefined) {
     throw new InputError(
       "eventCountLimit and maxEventCount exclude each other",
       "Remove one.",
       "QUERY_INVALID",
     );
+  }
   const filters = parameters.flatMap(([name, values]) =>
     CONTROLS.includes(name) ? [] : filtersOf(name, values),
   );

@@ -78,17 +78,23 @@ const QUANTITY_LISTS = ["quantityList", "childQuantityList", "inputQuantityList"
 
 export function searchTermsOf(event: JsonObject): readonly SearchTerm[] {
   const found: SearchTerm[] = [];
-  for (const [name, { paths, normalise }] of [...EQUALITY_FIELDS, ...OTHER_FIELDS])
-    for (const value of paths.flatMap((it) => stringsAt(event, ...it.split("."))))
+  for (const [name, { paths, normalise }] of [...EQUALITY_FIELDS, ...OTHER_FIELDS]) {
+    for (const value of paths.flatMap((it) => stringsAt(event, ...it.split(".")))) {
       found.push([name, normalise(value)]);
-  for (const [name, vocabulary] of TYPED_LISTS)
-    for (const item of valuesAt(event, `${name}List`)) {
-      const [[type], [value]] = [stringsAt(item, "type"), stringsAt(item, name)];
-      if (type !== undefined && value !== undefined)
-        found.push([`${name}_${bareTerm(vocabulary, type)}`, canonicalIdentifier(value)]);
     }
-  for (const quantity of QUANTITY_LISTS.flatMap((it) => valuesAt(event, it, "quantity")))
+  }
+  for (const [name, vocabulary] of TYPED_LISTS) {
+    for (const item of valuesAt(event, `${name}List`)) {
+      const [type] = stringsAt(item, "type");
+      const [value] = stringsAt(item, name);
+      if (type !== undefined && value !== undefined) {
+        found.push([`${name}_${bareTerm(vocabulary, type)}`, canonicalIdentifier(value)]);
+      }
+    }
+  }
+  for (const quantity of QUANTITY_LISTS.flatMap((it) => valuesAt(event, it, "quantity"))) {
     if (typeof quantity === "number") found.push(["quantity", quantity]);
+  }
   const declared = timeAt(event, "errorDeclaration", "declarationTime");
   return declared === undefined ? found : [...found, ["errorDeclarationTime", declared]];
 }

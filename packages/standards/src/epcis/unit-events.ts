@@ -28,7 +28,8 @@ function observed(bizStep: string, disposition?: string) {
 }
 
 function assembly(facts: LedgerFacts, event: EventOf<"unit.partInstalled" | "unit.partRemoved">) {
-  const [parentID, part] = [epc(facts, "unit", event.unit), epc(facts, "unit", event.part)];
+  const parentID = epc(facts, "unit", event.unit);
+  const part = epc(facts, "unit", event.part);
   return { type: "AggregationEvent", parentID, childEPCs: [part], "touchmark:slot": event.slot };
 }
 
@@ -67,8 +68,9 @@ export const UNIT_MAPPINGS: Mappings = {
   "unit.offerLapsed": observed("other", "active"),
   "unit.paid": ({ unit, owner, custodyFrom }, facts) => {
     const owning = { type: "owning_party", destination: recordUri("acct", owner) };
-    if (custodyFrom === undefined)
+    if (custodyFrom === undefined) {
       return unitEvent(facts, unit, { ...step("accepting"), destinationList: [owning] });
+    }
     return unitEvent(facts, unit, {
       ...step("accepting", "active"),
       ...heldBy(owner),

@@ -42,8 +42,9 @@ function zeros(bytes: number): string {
 function ndefFileOf(schemeCode: number, rest: string): Uint8Array {
   const uri = utf8ToBytes(rest);
   const excess = NDEF_HEADER_BYTES + uri.length - NDEF_FILE_BYTES_MAX;
-  if (excess > 0)
+  if (excess > 0) {
     throw new InputError("the URL does not fit on the tag", `Shorten it by ${excess} characters.`);
+  }
   const header = [SHORT_RECORD_HEADER, 1, 1 + uri.length, URI_RECORD_TYPE, schemeCode];
   return concatBytes(Uint8Array.of(0, header.length + uri.length, ...header), uri);
 }
@@ -51,11 +52,12 @@ function ndefFileOf(schemeCode: number, rest: string): Uint8Array {
 export function tagSettings({ url, isPlain, hasTamperLoop }: TagOptions): TagSettings {
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   const schemeCode = parsed && SCHEME_CODES[parsed.protocol];
-  if (parsed === undefined || schemeCode === undefined || parsed.href !== parsed.origin + parsed.pathname)
+  if (parsed === undefined || schemeCode === undefined || parsed.href !== parsed.origin + parsed.pathname) {
     throw new InputError(
       `invalid verifier URL ${JSON.stringify(url)}`,
       "Expected an HTTP or HTTPS URL without a query, such as https://tags.example.com/ntag.",
     );
+  }
   const query = [
     isPlain ? `uid=${zeros(UID_BYTES)}&ctr=${zeros(COUNTER_BYTES)}` : `picc_data=${zeros(BLOCK_BYTES)}`,
     ...(hasTamperLoop ? [`enc=${zeros(BLOCK_BYTES)}`] : []),

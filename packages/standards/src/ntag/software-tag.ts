@@ -44,8 +44,9 @@ export function newSoftwareTag(masterKey: Uint8Array, uid: Uint8Array, options: 
 
 /** Returns the URL that a phone would open, and the tag with its new counter. */
 export function tapSoftwareTag(before: SoftwareTag): { readonly url: string; readonly tag: SoftwareTag } {
-  if (before.counter === COUNTER_MAX)
+  if (before.counter === COUNTER_MAX) {
     throw new InputError("the tag's counter has reached its maximum", "Replace the tag.");
+  }
   const tag = { ...before, counter: before.counter + 1 };
   const { template, templateOffset, picc, fileData, macInputOffset, macOffset } = tagSettings(tag);
   let url = template;

@@ -69,8 +69,12 @@ async function issuerOf(
   for (const party of [product.maker, ...product.design.designers]) {
     const { value } = await source.read(participants, party.id);
     if (value === undefined) continue;
-    if (equalBytes(value.key, key) || isEndorsed(source.chain, endorsement, { key, by: value.key, at: time }))
+    if (
+      equalBytes(value.key, key) ||
+      isEndorsed(source.chain, endorsement, { key, by: value.key, at: time })
+    ) {
       return { party, role: party === product.maker ? "maker" : "designer" } as const;
+    }
   }
   return { party: undefined, role: "third party" } as const;
 }
@@ -79,8 +83,9 @@ async function issuerOf(
 export async function deriveCredential(input: CredentialInput, publicKey: Uint8Array) {
   const { proof, trusted, crypto, did, baseUrl, endorsement } = input;
   const source = await openPassportProof(trusted, proof, crypto);
-  if (!("unit" in source.subject))
+  if (!("unit" in source.subject)) {
     throw new InputError("the ledger proof is that of a seal", "Use the proof of the seal's unit.");
+  }
   const passport = await readProvenPassport(source, source.subject.unit);
   const { product, time, chainId } = passport;
   const { party, role } = await issuerOf(source, passport, publicKey, endorsement);

@@ -87,7 +87,8 @@ export async function resolveDid(did: string, fetcher: typeof fetch = fetch): Pr
 
 async function readText(body: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder();
-  let [text, length] = ["", 0];
+  let text = "";
+  let length = 0;
   for await (const chunk of body) {
     length += chunk.length;
     if (length > DID_DOCUMENT_BYTES_MAX) throw new Error(`it is larger than ${DID_DOCUMENT_BYTES_MAX} bytes`);

@@ -17,8 +17,9 @@ export function itemsOf(json: unknown): readonly unknown[] {
 /** The path of the first difference, or undefined. The depth of `expected` bounds the recursion. */
 export function firstDifference(expected: unknown, actual: unknown, path = ""): string | undefined {
   if (expected === actual) return undefined;
-  if (!isObject(expected) || !isObject(actual) || Array.isArray(expected) !== Array.isArray(actual))
+  if (!isObject(expected) || !isObject(actual) || Array.isArray(expected) !== Array.isArray(actual)) {
     return path;
+  }
   for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)])) {
     const difference = firstDifference(field(expected, name), field(actual, name), `${path}/${name}`);
     if (difference !== undefined) return difference;

@@ -17,8 +17,9 @@ export async function readProvenPassport(source: PassportSource, unit: Id<"unit"
   const { product, authenticity, failure } = await readPassport(source, { unit });
   if (failure !== undefined) throw failure;
   const { time } = authenticity;
-  if (product === undefined || time === undefined)
+  if (product === undefined || time === undefined) {
     throw new InputError(`the ledger has no unit ${idToText("unit", unit)}`, "Check the id.", "NOT_FOUND");
+  }
   return { product, authenticity, time, chainId: source.chain.chainId };
 }
 

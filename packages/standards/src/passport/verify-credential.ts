@@ -34,11 +34,12 @@ function keyIdIn(jwt: string): string | undefined {
 
 async function verifySignature(jwt: string, resolve: VerifyOptions["resolve"]) {
   const keyId = keyIdIn(jwt);
-  if (keyId === undefined)
+  if (keyId === undefined) {
     throw invalid(
       "the file is not a vc+jwt credential",
       "Use the credential that the unit's issuer exported.",
     );
+  }
   const [did = ""] = keyId.split("#");
   if (didDocumentUrl(did) === undefined) throw invalid("the credential's key does not belong to a did:web");
   const key = assertionKey(await resolve(did), did, keyId);
@@ -61,11 +62,12 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
   const evidence = field(credential, "evidence", "0");
   const proof = field(evidence, "ledgerProof");
   if (proof === undefined) throw invalid("the credential carries no ledger proof");
-  if (field(evidence, "claimsVersion") !== CLAIMS_VERSION)
+  if (field(evidence, "claimsVersion") !== CLAIMS_VERSION) {
     throw invalid(
       `the credential's claims are not of version ${CLAIMS_VERSION}`,
       "Verify it with the release of Touchmark that issued it.",
     );
+  }
   const productUrl = field(credential, "credentialSubject", "product", "id");
   const baseUrl = typeof productUrl === "string" ? baseUrlOf(productUrl) : undefined;
   if (baseUrl === undefined) throw invalid("the credential's product id is not the address of a passport");

@@ -36,8 +36,9 @@ function toCharacteristic({ name, dimension, limits }: QifCharacteristic): reado
   if (dimension === undefined || limits === undefined) return [];
   const lower = toLedgerNumber(name, ceil(limits.lower));
   const upper = toLedgerNumber(name, floor(limits.upper));
-  if (lower > upper)
+  if (lower > upper) {
     throw new InputError(`the lower limit of ${name} is above its upper limit`, "Correct the QIF file.");
+  }
   // The ledger needs a nominal value within the limits. A fit such as 20 +0.02/+0.04 has none.
   const nominal = Math.min(upper, Math.max(lower, Number(round(limits.nominal))));
   return [{ code: codeOf(name), nominal, lower, upper, unit: BASE_UNITS[dimension] }];
@@ -49,11 +50,12 @@ export function qifTolerances(document: QifDocument): {
   readonly warnings: readonly string[];
 } {
   const tolerances = document.characteristics.flatMap(toCharacteristic);
-  if (tolerances.length === 0)
+  if (tolerances.length === 0) {
     throw new InputError(
       "the QIF file has no length or angle with a tolerance",
       "Use a QIF plan or results file that has <CharacteristicItems>.",
     );
+  }
   const warn = (text: string, applies: (it: QifCharacteristic) => boolean) => {
     const names = document.characteristics.filter(applies).map((it) => it.name);
     return names.length === 0 ? [] : [`${text}: ${listNames(names)}.`];
@@ -84,7 +86,8 @@ export interface LedgerValue {
 
 /** Rounds to the nearest step of the characteristic's unit, but never from outside the tolerance to inside it. */
 function toLedgerValue(exact: Fraction, { code, lower, upper }: Characteristic): LedgerValue {
-  const [below, above] = [floor(exact), ceil(exact)];
+  const below = floor(exact);
+  const above = ceil(exact);
   const outward = below < lower ? below : above;
   const value = below < lower || above > upper ? outward : round(exact);
   return { value: toLedgerNumber(code, value), isRounded: below !== above };

@@ -52,11 +52,12 @@ export async function readQif(
   { name, source }: FileInput,
   units: readonly string[] = [],
 ): Promise<QifDocument> {
-  if (source.size > QIF_BYTES_MAX)
+  if (source.size > QIF_BYTES_MAX) {
     throw new InputError(
       `${name} is larger than ${QIF_BYTES_MAX / MIB} MiB`,
       "Export the results without point clouds, or in several files.",
     );
+  }
   return new QifReader(name, parseXml(name, await readAllBytes(source.stream(0))), units).read();
 }
 
@@ -160,8 +161,9 @@ class QifReader {
     const max = this.value(tolerance, "MaxValue", dimension);
     if (min === undefined || max === undefined) return undefined;
     const target = this.value(nominal, "TargetValue", dimension);
-    if (["true", "1"].includes(childAt(tolerance, "DefinedAsLimit")?.text ?? ""))
+    if (["true", "1"].includes(childAt(tolerance, "DefinedAsLimit")?.text ?? "")) {
       return { nominal: target ?? multiply(add(min, max), fraction(1n, 2n)), lower: min, upper: max };
+    }
     return target && { nominal: target, lower: add(target, min), upper: add(target, max) };
   }
 
@@ -183,8 +185,9 @@ class QifReader {
       const { name, dimension } =
         this.characteristics.get(this.follow(measurement, "CharacteristicItemId")) ??
         this.fail(measurement, "<CharacteristicItemId> does not refer to a characteristic item");
-      if (childAt(measurement, "Status", "CharacteristicStatusEnum")?.text === "FAIL")
+      if (childAt(measurement, "Status", "CharacteristicStatusEnum")?.text === "FAIL") {
         result.verdict = "FAIL";
+      }
       const value = dimension && this.value(measurement, "Value", dimension);
       if (value === undefined) continue;
       const values = result.values.get(name) ?? [];
@@ -204,8 +207,9 @@ class QifReader {
 
   private target(reference: XmlElement): XmlElement {
     const { name, text, attributes } = reference;
-    if (attributes.has("xId"))
+    if (attributes.has("xId")) {
       this.fail(reference, `<${name}> refers to another file, which is not supported`);
+    }
     return (
       this.byId.get(text) ?? this.fail(reference, `<${name}> refers to the id ${text}, which does not exist`)
     );

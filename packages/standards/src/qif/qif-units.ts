@@ -43,11 +43,12 @@ export class QifUnits {
   /** `fallbacks` apply to a dimension for which the file declares no unit. */
   constructor(source: string, root: XmlElement, fallbacks: readonly string[]) {
     const unknown = fallbacks.find((name) => !KNOWN_UNITS.some(([, pattern]) => pattern.test(name)));
-    if (unknown !== undefined)
+    if (unknown !== undefined) {
       throw new InputError(
         `unknown unit ${JSON.stringify(unknown)}`,
         "Use um, mm, cm, m or in for lengths, and deg or rad for angles, such as in,deg.",
       );
+    }
     this.source = source;
     this.declared = childAt(root, "FileUnits");
     const byName = (dimension: Dimension) =>
@@ -97,8 +98,9 @@ export class QifUnits {
     if (known !== undefined) return known;
     const element = childAt(unit, "UnitConversion", "Factor");
     const factor = element && this.number(element);
-    if (factor === undefined || factor.numerator <= 0n)
+    if (factor === undefined || factor.numerator <= 0n) {
       return this.fail(unit, `the unit ${JSON.stringify(name)} needs a positive conversion factor`);
+    }
     return multiply(factor, DIMENSIONS[dimension].si);
   }
 

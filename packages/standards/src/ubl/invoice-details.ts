@@ -31,7 +31,7 @@ function partyOf(parties: Parties, role: string, party: LedgerParty): InvoicePar
 }
 
 function vatOf(parties: Parties, { isFinancial }: Charge, buyer: Party): Vat {
-  if (isFinancial)
+  if (isFinancial) {
     return (
       parties.financeVat ??
       incomplete(
@@ -40,6 +40,7 @@ function vatOf(parties: Parties, { isFinancial }: Charge, buyer: Party): Vat {
         "Add the section `finance-vat`.",
       )
     );
+  }
   return (
     buyer.vat ??
     parties.vat ??
@@ -61,25 +62,28 @@ function checkVat(
     );
   if (category !== "O" && seller.vatId === undefined) lacks(seller, "vat-id");
   if (category === "K" && buyer.vatId === undefined) lacks(buyer, "vat-id");
-  if (category === "AE" && (buyer.vatId ?? buyer.registrationId) === undefined)
+  if (category === "AE" && (buyer.vatId ?? buyer.registrationId) === undefined) {
     lacks(buyer, "vat-id or registration-id");
-  if (category === "K" && charge.deliveredAt === undefined)
+  }
+  if (category === "K" && charge.deliveredAt === undefined) {
     throw new InputError(
       "VAT category K requires a delivery date, and the ledger shows you none",
       "Export as the order's maker or buyer. If the order was never delivered, choose another category.",
       "NO_DELIVERY_DATE",
     );
+  }
 }
 
 export function detailsOf(charge: Charge, parties: Parties): InvoiceDetails {
   const { code } = charge.currency;
   const currency = parties.currencies.get(code) ?? code;
-  if (!CURRENCY_CODES.has(currency))
+  if (!CURRENCY_CODES.has(currency)) {
     incomplete(
       parties,
       `${code} is not an ISO 4217 currency code`,
       `If one ${code} equals one unit of such a currency, add a line such as "${code}: EUR" under \`currencies\`.`,
     );
+  }
   const seller = partyOf(parties, "seller", charge.seller);
   const buyer = partyOf(parties, "buyer", charge.buyer);
   const payee = charge.payee && {

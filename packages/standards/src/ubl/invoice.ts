@@ -164,11 +164,12 @@ function documentLines(
 
 /** `number` is the invoice number. The default is the id of the ledger's record. */
 export function ublInvoice(charge: Charge, parties: Parties, number = charge.id): string {
-  if (number.trim() === "" || number.length > NUMBER_CHARACTERS_MAX || UNPRINTABLE.test(number))
+  if (number.trim() === "" || number.length > NUMBER_CHARACTERS_MAX || UNPRINTABLE.test(number)) {
     throw new InputError(
       "invalid invoice number",
       `Use 1 to ${NUMBER_CHARACTERS_MAX} printable characters, such as 2027-0042.`,
     );
+  }
   const { seller, buyer, payee, vat, currency } = detailsOf(charge, parties);
   const totals = totalsOf(charge, vat.rateBps);
   const money: Money = (name, amount) =>

@@ -77,9 +77,11 @@ function readVat(parent: ConfigSection, key: string): Vat | undefined {
   if (!parent.has(key)) return undefined;
   const section = parent.section(key);
   const category = section.choice("category", VAT_CATEGORIES) ?? section.missing("category");
-  for (const [name, owner] of Object.entries({ rate: "S", reason: "E", "deliver-to": "K" }))
-    if (category !== owner && section.has(name))
+  for (const [name, owner] of Object.entries({ rate: "S", reason: "E", "deliver-to": "K" })) {
+    if (category !== owner && section.has(name)) {
       section.fail(name, `only category ${owner} has this key`, `Remove ${name}, or change the category.`);
+    }
+  }
   const rate = () => section.parsed("rate", "a percentage from 0.5 to 50, such as 19", parseRate);
   return {
     category,
@@ -110,8 +112,9 @@ function readCurrencies(section: ConfigSection): ReadonlyMap<string, string> {
 }
 
 export function parseParties(fileName: string, text: string): Parties {
-  if (text.length > PARTIES_CHARACTERS_MAX)
+  if (text.length > PARTIES_CHARACTERS_MAX) {
     throw new InputError(`${fileName} has more than ${PARTIES_CHARACTERS_MAX} characters`, PARTIES_ADVICE);
+  }
   const root = ConfigSection.parse(fileName, text, PARTIES_ADVICE);
   const section = root.section("parties");
   const byKey = new Map<string, Party>();

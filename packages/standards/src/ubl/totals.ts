@@ -64,7 +64,8 @@ function priceOf(
     const base = amount % quantity === 0n ? 1n : quantity;
     return { price: decimalText((amount * base) / quantity, decimals), base };
   }
-  const [base, precision] = [BigInt(baseUnitsOf(unit)), 10n ** BigInt(PRICE_EXTRA_DECIMALS)];
+  const base = BigInt(baseUnitsOf(unit));
+  const precision = 10n ** BigInt(PRICE_EXTRA_DECIMALS);
   const agreed = divide(netOf(BigInt(price.amount) * base * precision), BigInt(price.per));
   const exact = [agreed, divide(amount * base * precision, quantity)].find(
     (it) => divide(it * quantity, base * precision) === amount,
@@ -113,7 +114,8 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
   const net = isAgreed ? agreedNet : netOf(total);
   const rounding = isAgreed ? difference : 0n;
   // Rounding the running sum keeps the line equal to the net total plus the allowances.
-  let [subtotal, line] = [total, net];
+  let subtotal = total;
+  let line = net;
   const allowances = deductions.map(({ reason, amount }) => {
     const before = line;
     subtotal += amount;

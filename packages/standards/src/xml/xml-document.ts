@@ -65,8 +65,9 @@ export function parseXml(source: string, bytes: Uint8Array): XmlElement {
   };
   parser.onattribute = ({ name, value }) => {
     const attributes = open.at(-1)?.attributes.set(name, value);
-    if ((attributes?.size ?? 0) > ATTRIBUTES_MAX)
+    if ((attributes?.size ?? 0) > ATTRIBUTES_MAX) {
       fail(`an element has more than ${ATTRIBUTES_MAX} attributes`);
+    }
   };
   const addText = (text: string) => {
     const element = open.at(-1);

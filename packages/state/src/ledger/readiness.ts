@@ -81,16 +81,17 @@ function* currencyGaps(ledger: Ledger): Iterable<TradeGap> {
       holds(ledger, attestor, "attestor") &&
       isImpartial(state, attestor, issuer, now),
   );
-  if (usable.length === 0)
+  if (usable.length === 0) {
     yield required(
       "CURRENCY_MISSING",
       "There is no active currency with an issuer and an independent attestor, so buyers cannot get money.",
     );
-  else if (!usable.some((it) => it.attested > 0 && now <= it.attestedUntil))
+  } else if (!usable.some((it) => it.attested > 0 && now <= it.attestedUntil)) {
     yield required(
       "ATTESTATION_MISSING",
       "No currency has a current attestation of its reserves, so no money can be minted.",
     );
+  }
 }
 
 /** an order names two arbiters that are independent of each other and of its parties. */
@@ -124,47 +125,55 @@ function* roleGaps(ledger: Ledger): Iterable<TradeGap> {
   const { accounts } = ledger;
   if (accounts === undefined) return;
   const holdersOf = (role: Role) => accounts.filter((it) => holds(ledger, it, role));
-  const [registrars, bodies] = [holdersOf("registrar"), holdersOf("standards")];
-  if (registrars.length === 0)
+  const registrars = holdersOf("registrar");
+  const bodies = holdersOf("standards");
+  if (registrars.length === 0) {
     yield required("REGISTRAR_MISSING", "There is no registrar, so no maker, designer or customer can join.");
-  else if (!hasIndependentPair(ledger, registrars))
+  } else if (!hasIndependentPair(ledger, registrars)) {
     yield optional(
       "REGISTRAR_MISSING",
       "There is no second independent registrar, so an account whose keys are lost cannot be recovered.",
     );
-  if (holdersOf("sealIssuer").length === 0)
+  }
+  if (holdersOf("sealIssuer").length === 0) {
     yield required("SEAL_ISSUER_MISSING", "There is no seal issuer, so no unit can be sealed.");
-  if (bodies.length === 0)
+  }
+  if (bodies.length === 0) {
     yield optional(
       "STANDARDS_BODY_MISSING",
       "There is no standards body, so nothing can be calibrated, inspected or certified.",
     );
+  }
   const certifiers = holdersOf("certifier");
-  if (bodies.length === 0 ? certifiers.length === 0 : !hasIndependentPair(ledger, bodies, certifiers))
+  if (bodies.length === 0 ? certifiers.length === 0 : !hasIndependentPair(ledger, bodies, certifiers)) {
     yield optional(
       "CERTIFIER_MISSING",
       "There is no certifier that is independent of a standards body, so nothing can be certified.",
     );
-  if (holdersOf("sealVerifier").length === 0)
+  }
+  if (holdersOf("sealVerifier").length === 0) {
     yield optional(
       "SEAL_VERIFIER_MISSING",
       "There is no seal verifier, so NFC tags cannot be used as seals.",
     );
+  }
 }
 
 function* serverGaps(ledger: Ledger): Iterable<TradeGap> {
   const listed = ledger.state.get(servers, SINGLETON_KEY) ?? [];
   const lacks = (role: Role) => !listed.some((it) => holds(ledger, it.participant, role));
-  if (lacks("registrar"))
+  if (lacks("registrar")) {
     yield optional(
       "SIGN_UP_SERVER_MISSING",
       "No registrar has a server, so customers cannot sign up in the shop.",
     );
-  if (lacks("issuer"))
+  }
+  if (lacks("issuer")) {
     yield optional(
       "BANK_SERVER_MISSING",
       "No issuer has a server, so customers cannot pay by bank transfer.",
     );
+  }
 }
 
 /** The required gaps come first. A channel has none, because its members agree on its roles for their own purpose. */

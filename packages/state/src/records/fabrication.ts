@@ -220,10 +220,8 @@ function ratioOf(input: Quantity, output: Quantity): string {
     .slice(0, RATIO_DIGITS)
     .padEnd(exact.length, "0")
     .padStart(RATIO_DECIMALS + 1, "0");
-  const [whole, fraction] = [
-    digits.slice(0, -RATIO_DECIMALS),
-    digits.slice(-RATIO_DECIMALS).replace(/0+$/, ""),
-  ];
+  const whole = digits.slice(0, -RATIO_DECIMALS);
+  const fraction = digits.slice(-RATIO_DECIMALS).replace(/0+$/, "");
   return fraction === "" ? whole : `${whole}.${fraction}`;
 }
 

@@ -282,7 +282,8 @@ export interface MeterState {
 
 /** MT-5: sums the offsets up to the nearest unit that has its own device for the meter. */
 export function meterStateOf(chain: readonly Counters[], meter: Meter): MeterState {
-  let [total, unmetered] = [0, 0];
+  let total = 0;
+  let unmetered = 0;
   for (const record of chain) {
     const entry = meterUsageOf(record, meter);
     total += entry.total.offset;

@@ -54,7 +54,7 @@ export function shrink(original: Trace): Trace {
   };
   for (const stage of new Set(trace.moves.map((it) => it.stage)))
     attempt({ moves: trace.moves.filter((it) => it.stage !== stage) });
-  for (let previous: Trace | undefined; previous !== trace; ) {
+  for (let previous: Trace | undefined; previous !== trace;) {
     previous = trace;
     for (const move of trace.moves.toReversed()) attempt({ moves: trace.moves.filter((it) => it !== move) });
     for (const [index, move] of trace.moves.entries())

@@ -55,8 +55,9 @@ interface Alert {
 }
 
 function describe(error: unknown): string {
-  if (error instanceof InputError || error instanceof TransactionError)
+  if (error instanceof InputError || error instanceof TransactionError) {
     return `${error.message}. ${error.advice}`.trim();
+  }
   return error instanceof Error ? error.message : String(error);
 }
 
@@ -73,8 +74,9 @@ async function answerRequest(client: TaskClient, log: Log, text: string): Promis
   if (isRejection(request)) return;
   const { status, reason, requester } = await client.require(fileRequests, request);
   if (status !== "WAITING") return;
-  if (!["licence", "grant", "owner"].includes(reason.kind))
+  if (!["licence", "grant", "owner"].includes(reason.kind)) {
     throw new Declined("only you can release a key to an arbiter");
+  }
   await releaseFileKey(client, { request });
   log("release", `Released a file's key to ${await participantName(client, requester)}`);
 }
@@ -115,8 +117,9 @@ export class Agent {
     };
     const client = withCheck({ options: { ...connection, ...unattended, store } }, (it) => {
       // Each retry would add a request, and an approver might approve several.
-      if (it.kind === "approval.request")
+      if (it.kind === "approval.request") {
         throw new Declined("the next step exceeds the limit or the roles of the agent's key");
+      }
     });
     const me = await client.me();
     if (policy === undefined) return new Agent(client, undefined, onEvent);
@@ -177,12 +180,14 @@ export class Agent {
     // Commitments come first, because a missed reveal or delivery costs money.
     for (const it of (await maker?.commitments.open()) ?? []) {
       const { rfq, order } = it;
-      if (order !== undefined) await this.visitOrder(order);
-      else if (rfq !== undefined)
+      if (order !== undefined) {
+        await this.visitOrder(order);
+      } else if (rfq !== undefined) {
         await this.trade(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
           const won = (await followBid(ctx, rfq, it)) ? await awardedOrder(ctx.client, rfq) : undefined;
           if (won !== undefined) await this.visitOrder(won);
         });
+      }
     }
 
     // Alerts about decisions come before the work on new items, because anyone can cause that work.
@@ -190,14 +195,17 @@ export class Agent {
     for (const item of items.filter(asksForDecision)) await this.alert(item);
 
     for (const { action, record } of items) {
-      const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
-      if (!isRejection(order)) await this.visitOrder(order);
-      else if (action === "rfq.bid" && !isRejection(rfq))
+      const rfq = idFromText("rfq", record);
+      const order = idFromText("ordr", record);
+      if (!isRejection(order)) {
+        await this.visitOrder(order);
+      } else if (action === "rfq.bid" && !isRejection(rfq)) {
         await this.trade(record, record, (ctx) => considerRfq(ctx, rfq));
-      else if (action === "file.rekey")
+      } else if (action === "file.rekey") {
         await this.attempt(record, record, (log) => renewShares(client, log, record));
-      else if (action === "file.release")
+      } else if (action === "file.release") {
         await this.attempt(record, record, (log) => answerRequest(client, log, record));
+      }
     }
 
     // The item of a changed record is out of date. The next pass reads it again.
@@ -279,9 +287,11 @@ export class Agent {
       if (subject !== undefined) this.changed.add(subject);
       this.hasProgressed = true;
       // Other orders may wait for the machine.
-      if (kind === "finish")
-        for (const [other, it] of this.setbacks)
+      if (kind === "finish") {
+        for (const [other, it] of this.setbacks) {
           if (it.kind === "wait") this.setbacks.set(other, { ...it, retryAt: 0 });
+        }
+      }
       this.onEvent({ kind, subject, message });
     };
     try {
@@ -290,9 +300,11 @@ export class Agent {
     } catch (error) {
       this.client.checkAborted();
       // The reason for waiting can be out of date after an action, so the next pass looks again.
-      if (error instanceof Waiting && (hasActed || error.message === ""))
+      if (error instanceof Waiting && (hasActed || error.message === "")) {
         return void this.setbacks.delete(task);
-      const [message, isFailure] = [describe(error), !(error instanceof Declined)];
+      }
+      const message = describe(error);
+      const isFailure = !(error instanceof Declined);
       const delayMs = Math.min(
         RETRY_MS_MAX,
         message === before?.message || (isFailure && before) ? RETRY_GROWTH * before.delayMs : RETRY_MS_MIN,

@@ -54,14 +54,17 @@ export async function planWork(ctx: AgentContext, terms: Request, recipe: Recipe
   const { quantity } = terms;
   const plan = await estimate(ctx, recipe, terms);
   const parts = plan.parts.map((it) => ({ ...it, quantity: it.quantity * quantity }));
-  if (parts.some((it) => it.quantity > ORDER_UNITS_MAX))
+  if (parts.some((it) => it.quantity > ORDER_UNITS_MAX)) {
     throw new Declined(`it needs more than ${ORDER_UNITS_MAX} of one part`);
+  }
   const ownParts = parts.filter((it) => !it.isSourced);
   const needs = [{ recipe, quantity }, ...ownParts].flatMap((it) => needsOf(it.recipe, it.quantity));
   const { shortages, lots: stock } = await allocateStock(ctx, needs, terms, await promisedStock(ctx));
-  if (stock.length > ORDER_LOTS_MAX)
+  if (stock.length > ORDER_LOTS_MAX) {
     throw new Declined(`its material is in more than ${ORDER_LOTS_MAX} lots`);
-  const [fee, inspection] = [await accessFeeOf(ctx, terms.version), inspectionFor(policy, recipe, terms)];
+  }
+  const fee = await accessFeeOf(ctx, terms.version);
+  const inspection = inspectionFor(policy, recipe, terms);
   const partsTime = (parts.length > ownParts.length && policy.sourcing?.delivery) || 0n;
   const materialTime = (shortages.length > 0 && policy.purchasing?.delivery) || 0n;
   // The agent orders parts and material at the same time.
@@ -88,23 +91,27 @@ async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, start
   const money = (amount: number) => client.money(amount, terms.currency);
   const { cost, leadTime, exposure, shortages, stock, ownParts } = await planWork(ctx, terms, recipe);
   const price = priceFor(policy, cost, terms);
-  if (price > terms.unitPrice)
+  if (price > terms.unitPrice) {
     throw new Declined(
       `the buyer pays at most ${await money(terms.unitPrice)} each, and the price is ${await money(price)}`,
     );
-  if (startsAt + leadTime > terms.dueAt)
+  }
+  if (startsAt + leadTime > terms.dueAt) {
     throw new Declined(`it is due too soon for the lead time of ${durationToText(leadTime)}`);
+  }
   const unavailable = shortages.find((it) => sourcesOf(policy, it).length === 0);
-  if (unavailable !== undefined)
+  if (unavailable !== undefined) {
     throw new Declined(
       `${describeNeed(unavailable)} is missing from stock, and purchasing.materials has no supplier for it`,
     );
+  }
   for (const part of ownParts) await requireLicence(ctx, part, part.recipe);
   const limit = await readKeyLimit(client, terms.currency);
-  if (limit !== undefined && exposure > limit.left)
+  if (limit !== undefined && exposure > limit.left) {
     throw new Declined(
       `it can cost ${await money(exposure)}, and ${await money(limit.left)} of the key's limit is left`,
     );
+  }
   await requireFunds(client, exposure, terms.currency);
   return { price, exposure, stock };
 }

@@ -136,15 +136,17 @@ export class Commitments {
         "the commitment of an order in production",
       );
       const highest = new Map<string, number>(before.costs.map((it) => [it.name, it.amount]));
-      for (const [name, cost] of Object.entries(costs))
+      for (const [name, cost] of Object.entries(costs)) {
         highest.set(name, Math.max(cost, highest.get(name) ?? 0));
+      }
       const total = [...highest.values()].reduce((sum, it) => sum + it, 0);
       const isRaised = total + bond > before.amount;
       if (isRaised) this.checkLimits(othersThan(before, all, now), total + bond, now);
-      if (isRaised && total > atStake)
+      if (isRaised && total > atStake) {
         throw new Declined(
           `a person must decide, because the purchases now cost ${formatMoney(total, this.currency)}, which is more than you would lose by not delivering`,
         );
+      }
       const after = {
         ...before,
         costs: [...highest].map(([name, amount]) => ({ name, amount: Amount.of(amount) })),
@@ -157,10 +159,11 @@ export class Commitments {
   async assignLots(subject: Subject, ids: readonly Id<"lot">[]): Promise<void> {
     const known = (await this.find(subject))?.lots ?? [];
     const lots = [...known, ...ids.filter((id) => !known.some((it) => equalBytes(it, id)))];
-    if (lots.length > ORDER_LOTS_MAX)
+    if (lots.length > ORDER_LOTS_MAX) {
       throw new Declined(
         `a person must make the order, because its material is in more than ${ORDER_LOTS_MAX} lots`,
       );
+    }
     if (lots.length > known.length) await this.change(subject, { lots });
   }
 
@@ -177,14 +180,17 @@ export class Commitments {
     const { perOrder, perDay, openOrders } = this.limits;
     const money = (it: number) => formatMoney(it, this.currency);
     const today = others.reduce((sum, it) => sum + (now - it.at < DAY ? it.amount : 0), 0);
-    if (amount > perOrder)
+    if (amount > perOrder) {
       throw new Declined(`it can cost ${money(amount)}, and limits.per-order is ${money(perOrder)}`);
-    if (today + amount > perDay)
+    }
+    if (today + amount > perDay) {
       throw new Declined(
         `it can cost ${money(amount)}, and ${money(Math.max(0, perDay - today))} of limits.per-day is left`,
       );
-    if (others.filter((it) => it.isOpen).length >= openOrders || others.length >= COMMITMENTS_MAX)
+    }
+    if (others.filter((it) => it.isOpen).length >= openOrders || others.length >= COMMITMENTS_MAX) {
       throw new Declined(`open bids and orders have reached limits.open-orders, which is ${openOrders}`);
+    }
   }
 
   private async update(change: (all: readonly Commitment[]) => readonly Commitment[]): Promise<void> {
@@ -193,8 +199,9 @@ export class Commitments {
       const before = decodeAll(stored?.bytes);
       const after = change(before);
       if (after === before) return;
-      if (await this.outbox.replace(KEY, stored, { fingerprint: KEY, bytes: encode(commitments, after) }))
+      if (await this.outbox.replace(KEY, stored, { fingerprint: KEY, bytes: encode(commitments, after) })) {
         return;
+      }
     }
   }
 }

@@ -97,8 +97,9 @@ export async function purchaseOnce<Plan, Result>(
   // A run with an idempotency key is removed only after it has failed without effect. Its plan may be the cause.
   const remove: RunStore["remove"] = async (run, expected) => {
     await store.remove(run, expected);
-    if ((await store.open(run).entries()).length === 0)
+    if ((await store.open(run).entries()).length === 0) {
       await store.remove(name, await store.open(name).entries());
+    }
   };
   const keyed = new TaskClient({
     ...client.options,

@@ -34,13 +34,15 @@ export async function requireLicence(
 ): Promise<Id<"licn"> | undefined> {
   const { policy, status } = await client.require(designVersions, version);
   // A-18: accepting an order for the buyer's own part grants its licence.
-  if (policy === "open" || status === "UNLISTED" || (await hasPartConsent(client, version, me)))
+  if (policy === "open" || status === "UNLISTED" || (await hasPartConsent(client, version, me))) {
     return undefined;
+  }
   const licence = await usableLicence(client, order, { maker: me, version }, quantity);
   // A designer could win the bond by granting a licence that the agent cannot use.
   const only = licence && (await client.require(licences, licence)).machine;
-  if (only !== undefined && !machines.some((it) => equalBytes(it, only)))
+  if (only !== undefined && !machines.some((it) => equalBytes(it, only))) {
     throw new Declined("your licence is for a machine that the agent cannot use for this design");
+  }
   if (policy !== "private") return undefined;
   if (licence !== undefined) return licence;
   throw new Declined(`the owner of a private design must first grant a licence for ${quantity}`);
@@ -54,8 +56,9 @@ export async function accessFeeOf({ client, policy }: AgentContext, version: Id<
   const { record } = await liveFile(client, file).catch(declineInputError);
   await meetRestriction(client, record, undefined, []).catch(declineInputError);
   const { fee } = await readAccessTerms(client, record);
-  if (fee !== undefined && fee.currency !== policy.currency)
+  if (fee !== undefined && fee.currency !== policy.currency) {
     throw new Declined(`the design has an access fee in ${fee.currency}`);
+  }
   return fee?.amount ?? 0;
 }
 
@@ -95,8 +98,13 @@ export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promis
   const fee = await accessFeeOf(ctx, record.terms.version);
   await reserveCosts(ctx, order, { file: fee });
   const limited = withCheck(client, (it) => {
-    if (it.kind === "file.request" && it.fee && (it.fee.amount > fee || it.fee.currency !== policy.currency))
+    if (
+      it.kind === "file.request" &&
+      it.fee &&
+      (it.fee.amount > fee || it.fee.currency !== policy.currency)
+    ) {
       throw new Declined("the access fee has just changed");
+    }
   });
   const problem = await examine(limited, order).catch((error: unknown) => {
     if (!(error instanceof InputError)) throw error;
@@ -104,8 +112,9 @@ export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promis
     throw error.code === KEY_PENDING ? new Waiting(error.message) : error;
   });
   if (problem === undefined) return await commitments.change({ order: id }, { hasFile: true });
-  if (!mayLeavePurchase(record, client))
+  if (!mayLeavePurchase(record, client)) {
     throw new Waiting(`a person must make or cancel the order. ${problem}`);
+  }
   await leaveOrder(client, { order: id });
   ctx.log("withdraw", `Cancelled the order, which refunds the buyer. ${problem}`);
   throw new Waiting();

@@ -46,17 +46,19 @@ async function requestInspection(
   const unasked = here
     .map(({ id, record }) => ({ unit: id, seq: record.seq }))
     .filter(({ unit, seq }) => seq === (requestFor(own, unit)?.seq ?? seq));
-  if (unasked.length === 0)
+  if (unasked.length === 0) {
     throw new Waiting(`a person must arrange the inspection, because ${name} has not taken the units`);
+  }
   const added = unasked.filter((it) => requestFor(own, it.unit) === undefined);
   const inspections = own.inspections + added.length;
   await reserveCosts(ctx, order, { inspection: inspections * fee });
   await commitments.change(own, { inspections, inspecting: [...own.inspecting, ...added] });
   const offer = { what: "custody", price: undefined, until: finalDeadline(order.record.terms) } as const;
-  for (const batch of batchesOf(unasked))
+  for (const batch of batchesOf(unasked)) {
     await client.submit("request inspection", batch, () =>
       batch.map(({ unit }) => op("unit.offer", { unit, to: laboratory, ...offer })),
     );
+  }
   ctx.log("inspect", `Asked ${name} to inspect ${counted(unasked.length, "unit")}`);
   throw new Waiting();
 }
@@ -86,10 +88,13 @@ async function collectUnit(
   const hasVerdict = quality === "PASS" ? inspectors.some((it) => !equalBytes(it, me)) : quality !== "NONE";
   const isWanted = !hasVerdict && isInProduction(order.record);
   let takeBack: Op | undefined;
-  if (isAway && isOfferedTo(me))
+  if (isAway && isOfferedTo(me)) {
     takeBack = op("unit.accept", { unit, what: "custody", price: undefined, partChanges });
+  }
   // The unit no longer needs a verdict, usually because the order has ended.
-  else if (!isWanted && isOfferedTo(laboratory)) takeBack = op("unit.rescind", { unit });
+  else if (!isWanted && isOfferedTo(laboratory)) {
+    takeBack = op("unit.rescind", { unit });
+  }
   if (takeBack === undefined) return status === "MADE" && (isWanted || isAway);
   const isOwed = fee > 0 && inspectors.some((it) => equalBytes(it, laboratory));
   // The ledger accepts the first operation only once, so the payment cannot be repeated.
@@ -113,8 +118,9 @@ export async function collectInspections(
   const { policy, commitments } = ctx;
   if (policy.inspection === undefined) return [];
   const remaining: InspectionRequest[] = [];
-  for (const it of own.inspecting)
+  for (const it of own.inspecting) {
     if (await collectUnit(ctx, order, policy.inspection, it)) remaining.push(it);
+  }
   if (remaining.length < own.inspecting.length) await commitments.change(own, { inspecting: remaining });
   return remaining;
 }
@@ -126,12 +132,14 @@ export async function requireSoundUnits(
 ): Promise<void> {
   const entries = new Map<string, Uint8Array | undefined>();
   for (const { id, record } of production.units) {
-    if (record.quality === "FAIL")
+    if (record.quality === "FAIL") {
       throw new Waiting(`a person must scrap or rework ${record.serial}, which failed its inspection`);
+    }
     if (
       (await withProvenState(client, (state) => acknowledgementOfUnit(state, id), { entries })) !== undefined
-    )
+    ) {
       throw new Waiting(`a person must decide about ${record.serial}, which has a warning`);
+    }
   }
 }
 
@@ -148,18 +156,21 @@ export async function followProcess(
   const due: SealedUnit[] = [];
   for (const unit of production.units) {
     const next = (await readUnitProcess(client, unit.id)).find((it) => it.status !== "done");
-    if (next?.step.by !== "inspection" && requestFor(own, unit.id) !== undefined)
+    if (next?.step.by !== "inspection" && requestFor(own, unit.id) !== undefined) {
       throw new Waiting(`the laboratory must hand back ${unit.record.serial}`);
+    }
     if (next === undefined) continue;
     const step = `the step "${next.step.name}" of ${unit.record.serial}`;
-    if (next.status !== "missing")
+    if (next.status !== "missing") {
       throw new Waiting(`a person must decide, because ${step} is ${next.status}`);
+    }
     if (next.step.by !== "inspection") throw new Waiting(`a person must perform ${step}`);
     due.push(unit);
   }
   if (due.length === 0) return;
-  if (inspector !== undefined)
+  if (inspector !== undefined) {
     throw new Waiting(`${await participantName(client, inspector)} must inspect the units`);
+  }
   if (policy.inspection === undefined) throw new Waiting("a person must arrange the inspection");
   await requestInspection(ctx, order, own, policy.inspection, due);
 }
@@ -173,7 +184,8 @@ export async function requireShippable(ctx: AgentContext, production: OrderProdu
     if (
       unitStandards.length > 0 &&
       !(await meetsStandards(client, (await client.get(unitCertificates, id)) ?? [], unitStandards))
-    )
+    ) {
       throw new Waiting(`a person must get the certificates of ${record.serial}`);
+    }
   }
 }

@@ -100,8 +100,9 @@ async function conclude(ctx: AgentContext, { id, record: { terms } }: FoundOrder
   const goods = await describeGoods(client, terms);
   const money = (amount: number) => client.money(amount, terms.currency);
   await ctx.commitments.change({ order: id }, { isOpen: false });
-  if (outcome.kind === "cancelled")
+  if (outcome.kind === "cancelled") {
     return ctx.log("cancelled", `The order for ${goods} is cancelled. ${CANCELLATION_TEXTS[outcome.reason]}`);
+  }
   const { units, earned, penalty, forfeited } = outcome;
   const losses = [
     units < terms.quantity && `The buyer paid for ${units} of ${terms.quantity}.`,

@@ -24,13 +24,15 @@ export async function requireKeyLimit(
   currency: CurrencyFormat,
 ): Promise<void> {
   const limit = await readKeyLimit(client, currency.code);
-  if (limit === undefined)
+  if (limit === undefined) {
     throw new InputError(
       "an agent that buys material or inspections needs a key with a spending limit",
       "Create a staff account for it, as the agent's help shows. Then run the agent as that account, for your company.",
     );
-  if (limit.amount > perDay || limit.period < DAY)
+  }
+  if (limit.amount > perDay || limit.period < DAY) {
     client.warn(
       `The agent's key can spend more than limits.per-day, which is ${formatMoney(perDay, currency)}. The ledger enforces only the key's limit.`,
     );
+  }
 }

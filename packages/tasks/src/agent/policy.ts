@@ -108,8 +108,9 @@ const OPEN_ORDERS_MAX = 100;
 /** Parses `PLA=25.00/kg`. */
 function materialPriceOf(text: string, currency: CurrencyFormat): MaterialPrice {
   const [, name, price = "", unit = ""] = /^(.+)=([^/=]+?) ?\/ ?([^\d\s/=]+)$/.exec(text) ?? [];
-  if (name === undefined)
+  if (name === undefined) {
     throw new InputError(`${text.replace("=", ": ")} is not a price per unit`, "Write 25.00/kg or 0.40/pcs.");
+  }
   const one = parseMeasurement(`1${unit}`);
   const stored = storageUnitOf(one.unit);
   return { class: name, unit: stored, per: measurementIn(one, stored), price: parseMoney(price, currency) };
@@ -130,21 +131,24 @@ async function materialSourceOf(
   const [price] = prices
     .filter((it) => name === it.class || name.endsWith(` ${it.class}`))
     .toSorted((a, b) => b.class.length - a.class.length);
-  if (price === undefined)
+  if (price === undefined) {
     throw new InputError(`${name} has no price`, "Add the material to pricing.materials.");
+  }
   const version = await findPart(client, part);
   const supplier = version && (await ownerOf(client, version));
-  if (version === undefined || supplier === undefined || equalBytes(supplier, await client.me()))
+  if (version === undefined || supplier === undefined || equalBytes(supplier, await client.me())) {
     throw new InputError(
       `${part} is not a supplier's part`,
       "Write SUPPLIER/NUMBER, and ask the supplier to share that part with you.",
     );
+  }
   const unit = unitOfVersion(await client.require(designVersions, version));
-  if (unit !== price.unit)
+  if (unit !== price.unit) {
     throw new InputError(
       `${part} is counted in ${unit}, but ${price.class} in ${price.unit}`,
       "Name another part, or change the unit of the price.",
     );
+  }
   const colour = name.slice(0, -price.class.length).trim().toLowerCase() || undefined;
   return { ...price, colour, supplier, version };
 }
@@ -202,8 +206,9 @@ class Values {
     try {
       return await Promise.all(value.items.map(parse));
     } catch (error) {
-      if (error instanceof InputError || error instanceof ClientError)
+      if (error instanceof InputError || error instanceof ClientError) {
         error.message = `${value.source}: ${error.message}`;
+      }
       throw error;
     }
   }
@@ -308,8 +313,9 @@ export async function readPolicy(client: TaskClient, fileName: string, text: str
     sourcing: values.hasSection("sourcing") ? await readSourcing(client, values) : undefined,
     limits: await readLimits(values, currency),
   };
-  if ((policy.purchasing ?? policy.inspection) !== undefined)
+  if ((policy.purchasing ?? policy.inspection) !== undefined) {
     await requireKeyLimit(client, policy.limits.perDay, currency);
+  }
   return policy;
 }
 

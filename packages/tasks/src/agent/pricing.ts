@@ -102,22 +102,25 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
     const name = `the part ${shortId("vers", version)}`;
     const { cost } = await estimateOf(name, recipe, {});
     if (record.status === "RETIRED") throw new Declined(`${name} is retired`);
-    if (record.price > 0 && record.currency !== currency)
+    if (record.price > 0 && record.currency !== currency) {
       throw new Declined(`${name} has a royalty in ${record.currency}`);
+    }
     const canMake = parts.length === 0 && machines.length > 0 && process.every((it) => it.by === "machine");
     const isSourced = sourcing !== undefined && record.policy !== "private";
-    if (!canMake && !isSourced)
+    if (!canMake && !isSourced) {
       throw new Declined(
         `${name} needs more than one job on your machines, and the policy has no supplier for it`,
       );
+    }
     const budget = isSourced
       ? scaled(priceFor(policy, cost, { table: record.table, fundBps }), BPS + sourcing.premiumBps, BPS)
       : scaled(cost + record.price, 1, 1);
     return { version, recipe, quantity, budget, canMake, isSourced };
   };
   const estimateOf = async (name: string, recipe: Recipe, conditions: Conditions): Promise<Estimate> => {
-    if (recipe.materials.length + recipe.parts.length === 0)
+    if (recipe.materials.length + recipe.parts.length === 0) {
       throw new Declined(`${name} lists no materials, so its cost is unknown`);
+    }
     const parts: PartPlan[] = [];
     for (const part of recipe.parts) {
       const plan = known.get(bytesToKey(part.version)) ?? (await planPart(part));
@@ -131,8 +134,9 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
     const partsCost = parts.reduce((sum, it) => sum + it.quantity * it.budget, 0);
     return { parts, arbiterFeeMin, cost: work + materialCost(policy, recipe.materials) + partsCost };
   };
-  if (root.machines.length === 0)
+  if (root.machines.length === 0) {
     throw new Declined("no machine of the policy has all processes that the design needs");
+  }
   return await estimateOf("the design", root, terms);
 }
 

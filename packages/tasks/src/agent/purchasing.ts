@@ -97,8 +97,9 @@ async function faultOf({ client }: AgentContext, shipment: Shipment, source: Mat
     if (lot?.class !== source.class) return `its batch is not recorded under a programme for ${source.class}`;
     if (lot.isBlocked) return "its material is blocked";
     if ((lot.bestBefore ?? terms.dueAt) < terms.dueAt) return "it expires before the order is due";
-    if (!(await meetsStandards(client, lot.certificates, terms.lotStandards)))
+    if (!(await meetsStandards(client, lot.certificates, terms.lotStandards))) {
       return "it lacks a certificate that the order requires";
+    }
   }
   return undefined;
 }
@@ -113,8 +114,9 @@ async function receive(
   const { client, policy } = ctx;
   const name = `shipment ${record.reference} from ${purchase.supplier}`;
   const source = policy.purchasing?.sources.find((it) => isFrom(purchase, it));
-  if (source === undefined)
+  if (source === undefined) {
     throw new Waiting(`a person must receive ${name}, because the policy no longer lists its part`);
+  }
   const fault = await faultOf(ctx, record, source, terms);
   // RC-6: the receipt acknowledges nothing, so the ledger refuses it if a warning arrives after the check.
   const received = await receiveShipment(client, {
@@ -153,8 +155,9 @@ export async function followPurchases(
     const isDelivery = (it: Shipment) => it.order !== undefined && equalBytes(it.order, id) && !it.adjusts;
     const deliveries = await findRelated(ctx.client, shipments, idToText("pord", id), isDelivery);
     const receipts = deliveries.flatMap((it) => it.record.items.flatMap((item) => item.receipt ?? []));
-    if (receipts.reduce((sum, it) => sum + it.accepted, 0) < line.received)
+    if (receipts.reduce((sum, it) => sum + it.accepted, 0) < line.received) {
       throw new Declined(`the node does not show all shipments of ${record.reference}`);
+    }
     await ctx.commitments.assignLots(
       { order: order.id },
       receipts.flatMap((it) => (it.lot ? [it.lot] : [])),
@@ -210,11 +213,13 @@ async function cover(
     return undefined;
   }
   const { line, supplier, record } = outstanding;
-  if (line.inTransit > 0 || ctx.client.now() <= line.dueAt)
+  if (line.inTransit > 0 || ctx.client.now() <= line.dueAt) {
     return `${supplier} must deliver ${record.reference}`;
+  }
   // The purchase stays open, because that keeps it in the inbox and a late delivery may still help.
-  if (next === undefined)
+  if (next === undefined) {
     return `${supplier} is late with ${record.reference}, and the policy has no other supplier`;
+  }
   await withdraw(ctx, outstanding, "it is late");
   return undefined;
 }
@@ -232,8 +237,9 @@ export async function obtainLots(
   const { shortages } = await allocateStock(ctx, all, use);
   // A job that was signed just before a crash may have taken the stock since the order was read.
   const { jobs, units } = await ctx.client.require(orders, order.id);
-  if (jobs.length !== order.record.jobs.length || units.length !== order.record.units.length)
+  if (jobs.length !== order.record.jobs.length || units.length !== order.record.units.length) {
     throw new Waiting();
+  }
   await ctx.commitments.assignLots(
     use,
     shortages.flatMap((it) => it.lots),

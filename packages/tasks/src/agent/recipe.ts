@@ -54,13 +54,15 @@ export async function readRecipe(
 ): Promise<Recipe> {
   const record = await client.require(designVersions, version);
   // RC-4: every unit would have the warning, and the agent would not ship it.
-  if ((await client.get(recallCounts, { kind: "version", id: version }))?.open)
+  if ((await client.get(recallCounts, { kind: "version", id: version }))?.open) {
     throw new Declined(`the design ${shortId("vers", version)} has a recall or a warning`);
+  }
   const lines = await readBillLines(client, version);
-  if (lines.some((it) => it.item.kind === "version" && !it.isInstalled))
+  if (lines.some((it) => it.item.kind === "version" && !it.isInstalled)) {
     throw new Declined(
       `the design ${shortId("vers", version)} takes parts from lots, so its cost is unknown`,
     );
+  }
   const process = await readProcess(client, version).catch(declineInputError);
   const required = process.flatMap((it) => (it.by === "machine" && it.needs ? [it.needs.toLowerCase()] : []));
   const capable: Id<"mach">[] = [];

@@ -72,20 +72,23 @@ function isUncontested({ terms, tendered, dispute, proposal }: Order): boolean {
 /** Accepts and pays the sub-orders that the policy's suppliers have shipped. */
 export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[]): Promise<void> {
   const { client, policy } = ctx;
-  for (const { title, subOrders } of parts)
+  for (const { title, subOrders } of parts) {
     for (const { order, details } of subOrders) {
       if (order === undefined || details?.isOpen !== true) continue;
       const record = await client.require(orders, order);
       if (!isUncontested(record)) continue;
       const { terms, units: shipped } = record;
       const name = `sub-order ${shortId("ordr", order)}`;
-      if (!policy.sourcing?.suppliers.some((it) => equalBytes(it, terms.maker)))
+      if (!policy.sourcing?.suppliers.some((it) => equalBytes(it, terms.maker))) {
         throw new Waiting(`a person must receive ${name}, because its maker is not one of the suppliers`);
-      for (const unit of shipped)
-        if ((await withProvenState(client, (state) => acknowledgementOfUnit(state, unit))) !== undefined)
+      }
+      for (const unit of shipped) {
+        if ((await withProvenState(client, (state) => acknowledgementOfUnit(state, unit))) !== undefined) {
           throw new Waiting(
             `a person must receive or dispute ${name}, because a part has failed or has a warning`,
           );
+        }
+      }
       const [warning] = await processWarnings(client, order);
       if (warning !== undefined) throw new Waiting(`a person must receive or dispute ${name}. ${warning}`);
       await receiveOrder(client, { order });
@@ -95,6 +98,7 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
         `Received ${terms.quantity} × ${title} from ${await participantName(client, terms.maker)} for ${price}`,
       );
     }
+  }
 }
 
 async function requestQuotes(
@@ -137,8 +141,9 @@ function withRoyaltyLimit(client: TaskClient, max: Amount): TaskClient {
       it.kind === "job.open" &&
       it.purpose.kind === "stock" &&
       (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
-    )
+    ) {
       throw new Declined("the royalty of a part has just changed");
+    }
   });
 }
 
@@ -183,8 +188,9 @@ export async function sourceParts(
   const { terms } = order.record;
   for (const { job } of own.jobs) await runJob(ctx, { id: job, record: await client.require(jobs, job) });
   // A node that hides a sub-order must not make the agent buy its parts again.
-  if (parts.some((part) => part.subOrders.some((it) => it.details === undefined)))
+  if (parts.some((part) => part.subOrders.some((it) => it.details === undefined))) {
     throw new Declined("the node does not show one of the sub-orders");
+  }
   const uncovered = parts.filter(
     (part) => unorderedParts(part) > 0 && !own.jobs.some((it) => equalBytes(it.version, part.version)),
   );
@@ -202,11 +208,13 @@ export async function sourceParts(
       policy.sourcing &&
       wanted.isSourced &&
       part.subOrders.length < (wanted.canMake ? 1 : RFQ_ATTEMPTS_MAX)
-    )
+    ) {
       await requestQuotes(ctx, order.id, part, { ...policy.sourcing, maxUnitPrice: wanted.budget });
-    else if (wanted.canMake)
+    } else if (wanted.canMake) {
       toMake.push({ part, wanted, needs: needsOf(wanted.recipe, unorderedParts(part)) });
-    else throw new Waiting(`a person must find a supplier for ${part.title}`);
+    } else {
+      throw new Waiting(`a person must find a supplier for ${part.title}`);
+    }
   }
   // The next part needs the updated commitment, and usually the same machine.
   const [first] = toMake;
@@ -227,16 +235,18 @@ export async function partsInHand(
   own: Commitment,
   parts: readonly OrderPart[],
 ): Promise<readonly Id<"unit">[]> {
-  if (parts.some((part) => part.subOrders.some((it) => it.details?.isOpen)))
+  if (parts.some((part) => part.subOrders.some((it) => it.details?.isOpen))) {
     throw new Waiting("the suppliers must deliver the parts");
+  }
   const found: Id<"unit">[] = [];
   for (const { version, title, needed, installed, subOrders } of parts) {
     const usable: Id<"unit">[] = [];
-    for (const { order } of subOrders)
+    for (const { order } of subOrders) {
       for (const unit of order === undefined ? [] : (await client.require(orders, order)).units) {
         const record = await getIfReadable(client, units, unit);
         if (record !== undefined && isUsablePart(record, me)) usable.push(unit);
       }
+    }
     for (const { job } of own.jobs.filter((it) => equalBytes(it.version, version))) {
       const { status } = await client.require(jobs, job);
       if (status === "OPEN" || status === "RUNNING") throw new Waiting(`a machine must finish ${title}`);
@@ -248,8 +258,9 @@ export async function partsInHand(
       );
       usable.push(...made.map((it) => it.id));
     }
-    if (installed + usable.length < needed)
+    if (installed + usable.length < needed) {
       throw new Waiting(`a person must replace ${needed - installed - usable.length} × ${title}`);
+    }
     found.push(...usable);
   }
   return found;

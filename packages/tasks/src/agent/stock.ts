@@ -76,24 +76,28 @@ async function readStock(
     needs.some((need) => isSameMaterial(it, need));
   const own: Found<"lot", Lot>[] = [];
   // They are read by id, because a node that omits them from a list would make the agent buy them again.
-  for (const id of (await commitments.find({ order }))?.lots ?? [])
+  for (const id of (await commitments.find({ order }))?.lots ?? []) {
     own.push({ id, record: await client.require(lots, id) });
+  }
   const assigned = new Set((await commitments.open()).flatMap((it) => it.lots.map(bytesToKey)));
   const free = (await findOpenLots(client, fits))
     .filter((it) => !assigned.has(bytesToKey(it.id)))
     .toSorted((a, b) => byExpiryThenAge(a.record, b.record));
   const stock: Found<"lot", Lot>[] = [];
-  for (const it of [...own, ...free])
+  for (const it of [...own, ...free]) {
     if (fits(it.record) && !(await isLotMarked(client, it.id))) stock.push(it);
+  }
   return stock;
 }
 
 /** The stock that accepted orders will use. The ledger reserves it only when their jobs open. */
 export async function promisedStock({ client, commitments }: AgentContext): Promise<LotQuantities> {
   const promised: LotQuantities[] = [];
-  for (const { order, stock } of await commitments.open())
-    if (order !== undefined && (await client.require(orders, order)).status === "ACCEPTED")
+  for (const { order, stock } of await commitments.open()) {
+    if (order !== undefined && (await client.require(orders, order)).status === "ACCEPTED") {
       promised.push(stock);
+    }
+  }
   return promised.flat();
 }
 
@@ -121,21 +125,24 @@ export async function allocateStock(
     let missing = need.quantity;
     for (const lot of candidates.filter((it) => hasColour(it.record))) {
       const quantity = Math.min(missing, lot.free - lot.taken);
-      if (quantity <= 0 || !(await meetsStandards(ctx.client, lot.record.certificates, need.standards)))
+      if (quantity <= 0 || !(await meetsStandards(ctx.client, lot.record.certificates, need.standards))) {
         continue;
+      }
       lot.taken += quantity;
       missing -= quantity;
     }
     if (missing === 0) continue;
     const used = candidates.filter((it) => it.taken > 0).map((it) => it.id);
     const earlier = shortages.find((it) => isSameMaterial(it, need));
-    if (earlier === undefined) shortages.push({ ...need, quantity: missing, lots: used });
-    else
+    if (earlier === undefined) {
+      shortages.push({ ...need, quantity: missing, lots: used });
+    } else {
       shortages[shortages.indexOf(earlier)] = {
         ...earlier,
         quantity: earlier.quantity + missing,
         lots: used,
       };
+    }
   }
   const taken = stock.filter((it) => it.taken > 0);
   return { shortages, lots: taken.map((it) => ({ lot: it.id, quantity: Quantity.of(it.taken) })) };

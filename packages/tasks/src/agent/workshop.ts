@@ -77,8 +77,9 @@ export async function runJob(ctx: AgentContext, { id: job, record }: Found<"job"
   const name = shortId("job", job);
   if (record.status !== "OPEN" && record.status !== "RUNNING") return;
   if (record.made < record.quantity && (await unacknowledgedRecalls(client, job, record)).length > 0) {
-    if (record.status === "RUNNING")
+    if (record.status === "RUNNING") {
       throw new Waiting(`a person must stop or continue job ${name}, because its material has a warning`);
+    }
     await cancelJob(client, { job });
     return ctx.log("withdraw", `Cancelled job ${name}, because its material has a warning`);
   }

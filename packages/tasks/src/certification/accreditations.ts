@@ -67,7 +67,8 @@ async function findAccreditation(text: string, context: FieldContext) {
   const { client } = context;
   if (text.startsWith("accr1")) return await resolve(client, accreditations, text);
   const holder = await resolveParticipant(client, text);
-  const [standard, office] = [await context.valueOf(FILTERS.standard), await context.valueOf(FILTERS.office)];
+  const standard = await context.valueOf(FILTERS.standard);
+  const office = await context.valueOf(FILTERS.office);
   const fits = (it: Accreditation) =>
     equalBytes(it.holder, holder) &&
     equalBytes(it.standard, standard ?? it.standard) &&
@@ -202,8 +203,9 @@ async function onlyAccreditedStandard(client: TaskClient, offices: readonly Offi
   const choices = new Map<string, Id<"stnd">>();
   for (const { record } of await ownAccreditations(client, offices)) {
     const { code, version, status } = await client.require(standards, record.standard);
-    if (status !== "WITHDRAWN")
+    if (status !== "WITHDRAWN") {
       choices.set(`${shortId("stnd", record.standard)}  ${code}, edition ${version}`, record.standard);
+    }
   }
   return onlyChoice([...choices], { plural: "standards", by: "its code or id" }, ([label]) => label)?.[1];
 }

@@ -122,7 +122,8 @@ export const createCertificate = task({
       const unit = storageUnitOf(measurement.unit);
       return { code: name, value: measurementIn(measurement, unit), unit };
     });
-    const [subject, verdict] = [subjectOf(input.kind, input.subject), VERDICTS[input.verdict]];
+    const subject = subjectOf(input.kind, input.subject);
+    const verdict = VERDICTS[input.verdict];
     return issueCertificate(client, input, run, { subject, verdict, values, encryptionKey: undefined });
   },
   report({ input, shown, result }) {
@@ -145,8 +146,9 @@ async function producersOf(
 ): Promise<readonly Id<"acct">[]> {
   if (kind === "kit") return [];
   if (kind === "machine") return [(await client.require(machines, id)).owner];
-  if (kind === "version")
+  if (kind === "version") {
     return [(await client.require(designs, (await client.require(designVersions, id)).design)).owner];
+  }
   const { maker, version } = await client.require(namedUnits, id);
   return [maker, ...(await producersOf(client, { kind: "version", id: version }))];
 }

@@ -43,7 +43,7 @@ export const createStandard = task({
   },
   execute: (client, { code, edition: version, auditMaxAge, document }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
-      if ((await client.get(standardCodes, code)) !== undefined)
+      if ((await client.get(standardCodes, code)) !== undefined) {
         throw new InputError(
           `the standard ${code} exists`,
           "Choose another code. Its publisher can add an edition.",
@@ -52,6 +52,7 @@ export const createStandard = task({
             fix: suggest("certification.standard.revise", undefined, { standard: code }),
           },
         );
+      }
       return { readers: "public", ops: op("standard.publish", { code, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ input, result }) => reportEdition(`Published ${input.code}.`, result),

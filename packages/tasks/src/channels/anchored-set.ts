@@ -37,7 +37,7 @@ export class AnchoredSet {
   ): Promise<readonly (readonly AnchorChange[])[]> {
     let next = this.anchor;
     const changes: AnchorChange[] = [];
-    for (let from = next.epoch; from < until && this.recovery === undefined; ) {
+    for (let from = next.epoch; from < until && this.recovery === undefined;) {
       const { items } = await source.setChanges(from);
       const needed = items.filter(({ finality }) => finality.epoch >= from && finality.epoch < until);
       for (const { finality: certificate, validators } of needed) {
@@ -45,10 +45,11 @@ export class AnchoredSet {
         const isSame = equalBytes(concatBytes(...validators), concatBytes(...next.validators));
         if (isSame || certificate.epoch < next.epoch) continue;
         const isNext = this.verifier.isNextSet({ chainId: next.chainId, validators }, certificate);
-        if (!isNext || !this.verifier.isSigned(next, certificate))
+        if (!isNext || !this.verifier.isSigned(next, certificate)) {
           throw light.unproven(
             `the anchored validator set did not sign the change at height ${certificate.height}`,
           );
+        }
         if (certificate.recovery !== undefined) {
           this.recovery = { certificate, validators };
           break;

@@ -32,14 +32,15 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
   // Only the parties may read the pool for the summary.
   await requireActingAs(main, record.accounts, `vote to close channel ${record.name}`);
   const me = await main.me();
-  if (record.closeVotes.some((it) => equalBytes(it, me)) === approves)
+  if (record.closeVotes.some((it) => equalBytes(it, me)) === approves) {
     throw new InputError(
       `you have ${approves ? "already" : "not"} voted to close channel ${record.name}`,
       "",
       "DUPLICATE",
       { fix: suggest("channel.show", idToText("chan", channel)) },
     );
-  if (approves)
+  }
+  if (approves) {
     await main.confirm({
       title: `Vote to close channel ${record.name}`,
       lines: await poolLines(main, channel, record),
@@ -48,6 +49,7 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
         "Withdraw your money first. Afterwards, the members or the arbiter must divide the pool.",
       ],
     });
+  }
   return op("channel.close", { channel, approves });
 }
 
@@ -80,10 +82,11 @@ export async function relayClosure(main: TaskClient, id: Id<"chan">): Promise<vo
   const isDone = await relay().catch((error: unknown) =>
     error instanceof Error && "code" in error ? false : Promise.reject(error),
   );
-  if (!isDone)
+  if (!isDone) {
     main.warn(
       "The closure could not be confirmed in the channel. If its nodes still run, they accept payments until a member runs the channel's relayer.",
     );
+  }
 }
 
 async function describeVote(client: TaskClient, record: Channel, approves: boolean): Promise<string> {
@@ -117,11 +120,12 @@ export const closeChannel = task({
   inbox: ["channel.close"],
   signsOn: mainChainOf,
   async execute(main, { channel, cancel, request }, run) {
-    if (cancel && request)
+    if (cancel && request) {
       throw new InputError(
         "a request for the closure cannot be cancelled",
         "Either cancel your vote or request the closure.",
       );
+    }
     await run.submitOnly(
       () => (request ? closureRequest(main, channel) : closingVote(main, channel, !cancel)),
       { isLast: false },

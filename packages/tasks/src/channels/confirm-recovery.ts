@@ -28,14 +28,16 @@ async function findRecovery({ main, channel }: ChannelClients, id: Id<"chan">, f
   const set = new AnchoredSet(await readAnchor(channel, id), main.options.crypto ?? PORTABLE_CRYPTO);
   const earlier = await set.follow(chain, head.epoch);
   const { recovery } = set;
-  if (recovery === undefined)
+  if (recovery === undefined) {
     throw new InputError("the channel is not waiting for a recovery", "There is nothing to confirm.");
+  }
   const { certificate } = recovery;
-  if (bytesToHex(finalDigest(main.light.chain, certificate)) !== fingerprint.toLowerCase())
+  if (bytesToHex(finalDigest(main.light.chain, certificate)) !== fingerprint.toLowerCase()) {
     throw new InputError(
       `the main chain's manifest at height ${certificate.height} has another fingerprint`,
       "Check the fingerprint with the main chain's operators. Do not confirm a recovery that they do not know.",
     );
+  }
   return { earlier, recovery };
 }
 
@@ -64,10 +66,11 @@ export const confirmRecovery = task({
     });
     await run.submit("confirm", async () => {
       const { earlier, recovery } = await find();
-      for (const changes of earlier)
+      for (const changes of earlier) {
         await run.submit(`changes ${storageName(changes)}`, () =>
           op("channel.anchor", { channel: id, update: { kind: "changes", changes } }),
         );
+      }
       return op("channel.anchor", { channel: id, update: { kind: "changes", changes: [recovery] } });
     });
     const [height, epoch] = new TextDecoder().decode(saved).split(" ");

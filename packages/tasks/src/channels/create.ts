@@ -97,11 +97,12 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
   );
   const members = requests.filter((it) => it.node !== undefined);
   const local = members.filter((it) => LOOPBACK.test(it.node?.address ?? ""));
-  if (local.length > 0 && local.length < members.length)
+  if (local.length > 0 && local.length < members.length) {
     throw new InputError(
       `members on other hosts cannot reach the loopback address of ${local.map(nameOf).join(", ")}`,
       "Each member must give a host name or address that the others can reach.",
     );
+  }
 }
 
 async function termsOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisChannel> {

@@ -29,8 +29,9 @@ export async function deliveryObstacle(
   if (to === "main") {
     const record = await read(channels, channel);
     if (record === undefined || !isChannelLive(record)) return "the channel is not open on the main chain";
-    if (!record.accounts.some((it) => equalBytes(it, account)))
+    if (!record.accounts.some((it) => equalBytes(it, account))) {
       return "the recipient has not joined the channel on the main chain";
+    }
     const pool = await read(channelPools, { channel, currency });
     if ((pool?.amount ?? 0) < amount) return "the amount exceeds the channel's pool";
     return await creditObstacle(read, account, currency, "on the main chain");

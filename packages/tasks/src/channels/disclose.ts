@@ -54,8 +54,9 @@ async function resolveDisclosureSubject(
   preference?: UnitPreference,
 ): Promise<DisclosureSubject> {
   if (text.startsWith("lot1")) return { kind: "lot", id: (await resolveAnyLot(channel, text)).id };
-  if (text.startsWith("cert1"))
+  if (text.startsWith("cert1")) {
     return { kind: "certificate", id: (await resolve(channel, certificates, text)).id };
+  }
   return { kind: "unit", id: (await resolveUnit(channel, text, preference)).id };
 }
 
@@ -113,20 +114,23 @@ export function disclosureSummary({ evidence, verified }: PreparedDisclosure, au
 async function requirePublishable(main: TaskClient, { channel, id, height }: VerifiedDisclosure) {
   const { members, closure } = await main.require(channels, channel.id);
   const me = await main.me();
-  if (closure !== undefined)
+  if (closure !== undefined) {
     throw new InputError(`the channel ${channel.name} is closed`, "Write a proof file instead.");
-  if (!members.some((it) => equalBytes(it.account, me)))
+  }
+  if (!members.some((it) => equalBytes(it.account, me))) {
     throw new InputError(
       `you are not a member of the channel ${channel.name}`,
       "Ask a member to publish it, or write a proof file.",
       "NOT_A_MEMBER",
     );
-  if (height <= ((await main.get(disclosures, id))?.height ?? 0))
+  }
+  if (height <= ((await main.get(disclosures, id))?.height ?? 0)) {
     throw new InputError(
       "this state of the record is already published",
       "To replace the disclosure, repeat the request after the channel's next block, within a minute.",
       "DUPLICATE",
     );
+  }
 }
 
 /** Publishes the evidence as a file, and returns the operation that names it. */
@@ -134,11 +138,12 @@ async function publication(main: TaskClient, run: Run, prepared: PreparedDisclos
   const { evidence, verified } = prepared;
   const { channel, subject } = verified;
   const bytes = new TextEncoder().encode(JSON.stringify(evidenceToJson(evidence)));
-  if (bytes.length > EVIDENCE_BYTES_MAX)
+  if (bytes.length > EVIDENCE_BYTES_MAX) {
     throw new InputError(
       `the proofs need ${formatSize(bytes.length)}, and the limit is ${formatSize(EVIDENCE_BYTES_MAX)}`,
       "Include less, or write a proof file.",
     );
+  }
   await requirePublishable(main, verified);
   await main.confirmNow(disclosureSummary(prepared, "everyone"));
   const file = await storeFile(

@@ -114,8 +114,9 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
   await requirePinnedMainChain(main, genesis);
   const record = await main.get(channels, id);
   if (record === undefined && !registers) throw invalid("the main chain has no channel with its genesis");
-  if (record?.status === "CLOSED" || record?.status === "SETTLED")
+  if (record?.status === "CLOSED" || record?.status === "SETTLED") {
     throw new InputError(`the channel ${record.name} is closed`, "Create a new channel.", "WRONG_STATUS");
+  }
   const isOpen = record !== undefined && record.status !== "PROPOSED";
   const founders = await verifyFounders(main, genesis, isOpen);
   requireArbiterList(genesis, founders, isOpen);
@@ -129,12 +130,14 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
     if (!isOpen) warnOfSmallSet(main, genesis);
     await main.confirmNow(await summaryOf(main, input, founders, record));
   };
-  if (validator === undefined) await confirm();
-  else
+  if (validator === undefined) {
+    await confirm();
+  } else {
     await claim(main, run, id, validator, async () => {
       await confirm();
       return record === undefined ? [op("channel.register", { registration })] : [];
     });
+  }
   return await main.require(channels, id);
 }
 
@@ -178,12 +181,13 @@ async function requirePinnedMainChain(main: TaskClient, genesis: ChannelGenesis)
     chain === undefined ||
     genesis.mainChainId !== main.chainId ||
     !equalBytes(chain.genesis, pinned.genesis)
-  )
+  ) {
     throw new InputError(
       `the channel belongs to the main chain ${genesis.mainChainId}, not ${main.chainId}`,
       "Choose the network of that chain.",
       "WRONG_CHAIN",
     );
+  }
   // The stored set may be newer than the one to check. `formerValidatorWarnings` reports that case.
   const start =
     main.light.trusted.epoch > pinned.epoch
@@ -192,8 +196,9 @@ async function requirePinnedMainChain(main: TaskClient, genesis: ChannelGenesis)
   const light = new LightClient(main.api, start, main.options.crypto);
   if (light.trusted.epoch < pinned.epoch) await light.followSet(pinned.epoch);
   const { epoch, validators } = light.trusted;
-  if (epoch !== pinned.epoch || !equalBytes(concatBytes(...validators), concatBytes(...pinned.validators)))
+  if (epoch !== pinned.epoch || !equalBytes(concatBytes(...validators), concatBytes(...pinned.validators))) {
     throw invalid(`it does not name the main chain's validators of epoch ${pinned.epoch}`);
+  }
 }
 
 /** The participants in the genesis, with their proven accounts. */
@@ -213,8 +218,9 @@ async function verifyFounders(
     const listed = terms.members.find((it) => equalBytes(it.key, entry.key))?.account ?? account;
     const validator = body.validators.find((it) => equalBytes(it.participant, entry.key))?.key;
     const claimant = validator && (await main.get(channelValidators, { channel: id, validator }));
-    if (!equalBytes(listed, account) || !equalBytes(claimant ?? account, account))
+    if (!equalBytes(listed, account) || !equalBytes(claimant ?? account, account)) {
       throw invalid(`${name} is linked to another organisation's account`);
+    }
     founders.push({ entry, account, validator });
   }
   return founders;
@@ -226,11 +232,13 @@ function isListedArbiter({ body }: ChannelGenesis, { entry }: Founder): boolean 
 
 /** No founder's signature covers the list, so the creator could leave only arbiters that it controls. */
 function requireArbiterList(genesis: ChannelGenesis, founders: readonly Founder[], isOpen: boolean): void {
-  if (founders.filter((it) => isListedArbiter(genesis, it)).length !== genesis.body.arbiters.length)
+  if (founders.filter((it) => isListedArbiter(genesis, it)).length !== genesis.body.arbiters.length) {
     throw invalid("its list of arbiters has a key that belongs to no founder or guest");
+  }
   const omitted = founders.find((it) => it.entry.roles.includes("arbiter") && !isListedArbiter(genesis, it));
-  if (!isOpen && omitted !== undefined)
+  if (!isOpen && omitted !== undefined) {
     throw invalid(`its list of arbiters leaves out ${omitted.entry.name ?? "a participant"}`);
+  }
 }
 
 async function requireOwnEntry(
@@ -247,8 +255,9 @@ async function requireOwnEntry(
   }
   const operator = founders.find((it) => it.validator !== undefined && equalBytes(it.validator, validator));
   // A later member, or a founder with a new node, is not in the genesis.
-  if (operator === undefined ? !isOpen : operator !== own)
+  if (operator === undefined ? !isOpen : operator !== own) {
     throw invalid("it does not list your node as yours");
+  }
 }
 
 async function summaryOf(

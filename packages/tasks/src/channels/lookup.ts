@@ -51,8 +51,9 @@ export async function resolveChannel(main: TaskClient, text: string): Promise<Id
   const named = await listChannels(main, (it) => it.name === text);
   const [only] = named;
   const name = JSON.stringify(text);
-  if (only === undefined)
+  if (only === undefined) {
     throw new InputError(`no channel is named ${name}`, "", "NOT_FOUND", { fix: suggest("channel.list") });
+  }
   if (named.length === 1) return only.id;
   const choices = named.map(({ id, record }) => `${idToText("chan", id)}  ${record.status}`);
   throw new InputError(

@@ -43,21 +43,23 @@ export async function voteToAddMember(
   request: ChannelRequest,
 ): Promise<MembershipChange | NodeReplacement> {
   const { node, account } = request;
-  if (node === undefined)
+  if (node === undefined) {
     throw new InputError(
       "this is a guest's request, and guests can be added only when a channel is created",
       "A registrar of the channel can register the guest as a participant.",
     );
+  }
   const member = (await membersOf(channel)).find((it) => equalBytes(it.account, account) && !it.isRemoved);
   const validator = await channel.get(validators, node.key);
   const isAdmitted = member && validator && equalBytes(validator.participant, member.participant);
   if (isAdmitted && validator.status !== "LEAVING") return { kind: "done" };
-  if ((await channel.get(keys, node.key)) !== undefined)
+  if ((await channel.get(keys, node.key)) !== undefined) {
     throw new InputError(
       "the node key in this request has been used in the channel before",
       `The organisation must give its node a new key, and send a new request.`,
       "KEY_USED",
     );
+  }
   if (member !== undefined) {
     await requireChannelKey(channel, member.participant, request);
     return await confirmReplacement(channel, member.participant, node.key);
@@ -79,18 +81,20 @@ async function requireChannelKey(
 ): Promise<void> {
   const { key, status } = await channel.require(participants, participant);
   const name = await participantName(channel, participant);
-  if (!equalBytes(key, request.participant.key))
+  if (!equalBytes(key, request.participant.key)) {
     throw new InputError(
       `the request is not signed with the key that ${name} has in the channel`,
       `If ${name} has replaced its key on the main chain, it must first rotate its key in the channel too.`,
       "KEY_MISMATCH",
     );
-  if (status !== "VERIFIED")
+  }
+  if (status !== "VERIFIED") {
     throw new InputError(
       `${name} is ${status} in the channel`,
       "Repeat the command after it has been reinstated.",
       "WRONG_STATUS",
     );
+  }
 }
 
 async function confirmReplacement(
@@ -159,8 +163,9 @@ export const addChannelMember = task({
   signsOn: (client, { channel }) => channelClientOf(client, channel),
   execute: async (channel, { request }) => ({ request, change: await voteToAddMember(channel, request) }),
   async report({ client, input, result: { request, change } }) {
-    if (change.kind === "voting")
+    if (change.kind === "voting") {
       return await reportVotes(await channelClientOf(client, input.channel), change);
+    }
     const name = request.participant.name ?? idToText("acct", request.account);
     return change.kind === "done"
       ? { message: `${name} is a member.` }
@@ -194,10 +199,11 @@ export const removeChannelMember = task({
       throw new InputError(message, "The channel's details list the members.", "NOT_A_MEMBER");
     }
     if (member.isRemoved) return { kind: "done" };
-    if (members.filter((it) => !it.isRemoved).length === FAULT_TOLERANT_MEMBERS_MIN)
+    if (members.filter((it) => !it.isRemoved).length === FAULT_TOLERANT_MEMBERS_MIN) {
       channel.warn(
         "With three members, the channel stops while any node is down, and for good if one loses its disk.",
       );
+    }
     return await supportAction(channel, { kind: "member.remove", participant: member.participant });
   },
   report: async ({ client, input, shown, result }) =>

@@ -64,12 +64,13 @@ export class NodeChain implements RelayChain {
     const { chainId, signal, options } = this.client;
     const { review, timeoutMs } = options;
     const ops = [op];
-    if (options.dryRun === true)
+    if (options.dryRun === true) {
       throw await DryRunStop.after(
         this.client,
         ops,
         await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
       );
+    }
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);

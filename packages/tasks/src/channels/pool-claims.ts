@@ -33,10 +33,11 @@ export async function proveBalances(
 ): Promise<OpOf<"channel.claim">> {
   const chain = new NodeChain(await channelClientOf(main, channel));
   const state = await readChannelState(chain, channel);
-  if (!state.isFresh)
+  if (!state.isFresh) {
     main.warn(
       `The balances are from a block of ${timeToText(state.head.value.header.time)}. Check with another member that the channel has no later block.`,
     );
+  }
   return await claimOf(chain, state, currency);
 }
 
@@ -47,19 +48,19 @@ export async function claimOf(
 ): Promise<OpOf<"channel.claim">> {
   const channel = link.id;
   const balanceKeys = link.members.map((it) => storeKey(balances, { account: it.participant, currency }));
-  const [linkKey, inflowsKey] = [
-    storeKey(channelLink, SINGLETON_KEY),
-    storeKey(channelInflows, { channel, currency }),
-  ];
+  const linkKey = storeKey(channelLink, SINGLETON_KEY);
+  const inflowsKey = storeKey(channelInflows, { channel, currency });
   const keys = [linkKey, inflowsKey, ...balanceKeys];
   const responses = await chain.source.proofs(keys).catch(explainDenial);
   const certificate = responses[0]?.finality;
-  if (certificate === undefined || certificate.height < head.certificate.height)
+  if (certificate === undefined || certificate.height < head.certificate.height) {
     throw chain.light.unproven("expected proofs of the latest state");
+  }
   const verified = async <K, V>(space: Keyspace<K, V>, key: Uint8Array) => {
     const response = responses[keys.indexOf(key)];
-    if (response === undefined || !equalBytes(response.stateRoot, certificate.stateRoot))
+    if (response === undefined || !equalBytes(response.stateRoot, certificate.stateRoot)) {
       throw chain.light.unproven("expected all proofs under one state root");
+    }
     await chain.light.verify(key, response);
     return { value: response.value && chain.light.decode(space, response.value), proof: response.proof };
   };

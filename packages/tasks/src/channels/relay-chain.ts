@@ -70,8 +70,9 @@ export async function proveEntry<K, V>(
   await light.verify(encoded, response);
   const { value, proof, finality } = response;
   const lowest = since?.certificate.height ?? 0;
-  if (finality.height < lowest)
+  if (finality.height < lowest) {
     throw new ClientError("STALE", source.url, `got height ${finality.height}, expected at least ${lowest}`);
+  }
   return { value: value && light.decode(space, value), proof, certificate: finality };
 }
 
@@ -89,8 +90,9 @@ export async function proveAbsence<K, V>(
 ): Promise<{ readonly proof: StateProof; readonly head: CertifiedEntry<LedgerHead> } | undefined> {
   const encoded = storeKey(space, key);
   const [entry, head] = await source.proofs([encoded, HEAD_KEY]);
-  if (entry === undefined || head === undefined || !equalBytes(entry.stateRoot, head.stateRoot))
+  if (entry === undefined || head === undefined || !equalBytes(entry.stateRoot, head.stateRoot)) {
     throw light.unproven("expected two proofs under one state root");
+  }
   await light.verify(encoded, entry);
   const value = await light.verifyHead(head);
   if (entry.value !== undefined) return undefined;

@@ -117,14 +117,17 @@ export async function planRelay(options: PlanOptions): Promise<RelayPlan> {
     readChannelState(options.channel, options.id).catch(unreadable("channel")),
   ]);
   const state = { main, channel };
-  for (const chain of CHAIN_NAMES)
-    if (state[chain]?.isFresh === false)
+  for (const chain of CHAIN_NAMES) {
+    if (state[chain]?.isFresh === false) {
       problems.push({
         chain,
         message: "its latest block is old: the chain has halted, or the node is behind",
       });
-  if (main === undefined || channel === undefined)
+    }
+  }
+  if (main === undefined || channel === undefined) {
     return { state, steps: { main: [], channel: [] }, problems };
+  }
   const planner = new Planner(options, { main, channel }, problems);
   return { state, steps: await planner.plan(), problems };
 }
@@ -164,8 +167,9 @@ class Planner {
     }
     if (!transfersOnly) this.planClosure();
     await this.planClaims().catch(this.failed("channel"));
-    for (const from of CHAIN_NAMES)
+    for (const from of CHAIN_NAMES) {
       for (const seq of select(from, this.state[from].pending)) await this.planTransfer({ from, seq });
+    }
     return this.steps;
   }
 
@@ -210,12 +214,13 @@ class Planner {
   private async planSetChanges(to: ChainName): Promise<void> {
     const from = otherChain(to);
     const { epoch } = this.state[from].head.certificate;
-    for (const changes of await this.sets[to].follow(this.options[from], epoch))
+    for (const changes of await this.sets[to].follow(this.options[from], epoch)) {
       this.steps[to].push({
         kind: "validators",
         op: op("channel.anchor", { channel: this.options.id, update: { kind: "changes", changes } }),
         description: `anchor ${changes.length} validator set change${changes.length === 1 ? "" : "s"}`,
       });
+    }
     const height = this.sets[to].recovery?.certificate.height;
     if (height === undefined) return;
     const message = `it was recovered at height ${height}, so transfers are paused until the members confirm the recovery`;
@@ -255,7 +260,8 @@ class Planner {
 
   /** H-17: claims each later block, because another member's claim may be of an earlier state that suits it. */
   private async planClaims(): Promise<void> {
-    const [{ id, now, channel, selectClaim }, { record, isFresh }] = [this.options, this.state.main];
+    const { id, now, channel, selectClaim } = this.options;
+    const { record, isFresh } = this.state.main;
     const { closure, currencies } = record.value;
     if (closure === undefined || !acceptsClaims(record.value) || !isFresh) return;
     // A claim reveals the balances, so it waits for an agreement. Trust in a halted chain could expire meanwhile.
@@ -289,17 +295,20 @@ class Planner {
     const key = { channel: this.options.id, seq: transfer.seq };
     const { value: isApplied, certificate, proof } = await this.prove(to, receivedTransfers, key);
     const { deadline } = sent.value;
-    if (isApplied)
+    if (isApplied) {
       this.add(transfer.from, certificate, {
         kind: "acknowledge",
         op: op("channel.acknowledge", { ...key, certificate, proof }),
         description: `acknowledge ${describeTransfer(transfer)}`,
         transfer,
       });
-    else if (this.state[to].head.value.header.time > deadline) await this.planRefund(transfer, deadline);
-    else if (this.options.now > deadline)
+    } else if (this.state[to].head.value.header.time > deadline) {
+      await this.planRefund(transfer, deadline);
+    } else if (this.options.now > deadline) {
       this.wait(transfer, "its deadline has passed, and the refund needs a later block");
-    else await this.planDelivery(transfer, sent);
+    } else {
+      await this.planDelivery(transfer, sent);
+    }
   }
 
   private async planRefund(transfer: TransferRef, deadline: Nanos): Promise<void> {

@@ -105,12 +105,14 @@ export class Relayer {
       transfersOnly: only !== undefined,
       selectClaim: (it) => claims === true && (this.nextClaims.get(it) ?? 0n) <= now(),
     });
-    for (const { transfer } of problems)
+    for (const { transfer } of problems) {
       if (transfer !== undefined) this.postpone(describeTransfer(transfer));
+    }
     const results: Results = { executed: [], superseded: 0, problems: [...problems] };
     await Promise.all(CHAIN_NAMES.map((to) => this.sendAll(to, steps[to], results)));
-    for (const chain of CHAIN_NAMES)
+    for (const chain of CHAIN_NAMES) {
       if (problems.some((it) => it.chain === chain)) this.options[chain].useNextNode?.();
+    }
     this.forgetFinished();
     return { state, ...results };
   }

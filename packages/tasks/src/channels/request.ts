@@ -129,12 +129,13 @@ function nodeDigests(
 
 /** Throws unless the client's chain is a main chain. */
 export async function requireChannelHost(main: TaskClient): Promise<void> {
-  if ((await main.get(channelLink, SINGLETON_KEY)) !== undefined)
+  if ((await main.get(channelLink, SINGLETON_KEY)) !== undefined) {
     throw new InputError(
       `${main.chainId} is a channel, and cannot have channels of its own`,
       "Choose the network of the main chain.",
       "MAIN_CHAIN_ONLY",
     );
+  }
 }
 
 /** Signs a request with the organisation's main-chain key. Nothing is sent. */
@@ -213,18 +214,20 @@ export async function verifyChannelRequest(
   const file = fromJson(requestFile, json);
   if (isRejection(file)) throw new InputError(`this is not a channel request (${file})`, advice);
   const { request } = file;
-  if (!isSigned(request, file.signature))
+  if (!isSigned(request, file.signature)) {
     throw new InputError("the request was changed after it was signed", advice, "POSSESSION_UNPROVEN");
+  }
   if (request.mainChain !== main.chainId) {
     const message = `the request is for the main chain ${request.mainChain}, not ${main.chainId}`;
     throw new InputError(message, advice, "WRONG_CHAIN");
   }
-  if (request.channel !== channel)
+  if (request.channel !== channel) {
     throw new InputError(
       `the request is for the channel ${request.channel}, not ${channel}`,
       advice,
       "WRONG_CHAIN",
     );
+  }
   requireSafeRoles(request.participant);
   await requireMainChainIdentity(main, request.account, request.participant);
   return request;
@@ -240,10 +243,12 @@ export async function readChannelRequest(
   try {
     return await verifyChannelRequest(main, channel, JSON.parse(contents));
   } catch (error) {
-    if (error instanceof SyntaxError)
+    if (error instanceof SyntaxError) {
       throw inputErrorFrom(error, `${file} is not valid JSON`, "Check that it is the right file.");
-    if (error instanceof InputError)
+    }
+    if (error instanceof InputError) {
       throw inputErrorFrom(error, `${file}: ${error.message}`, error.advice, error.code);
+    }
     throw error;
   }
 }
@@ -266,6 +271,7 @@ export async function requireMainChainIdentity(
   if (record.status !== "VERIFIED") throw mismatch(`the account is ${record.status}`);
   if (!equalBytes(record.key, entry.key)) throw mismatch(`${bytesToHex(entry.key)} is not the account's key`);
   if (record.name !== entry.name) throw mismatch(`the account's name is ${record.name ?? "not set"}`);
-  if (record.country !== entry.country || !equalBytes(record.legalDigest, entry.legalDigest))
+  if (record.country !== entry.country || !equalBytes(record.legalDigest, entry.legalDigest)) {
     throw mismatch("the account belongs to another legal entity");
+  }
 }

@@ -140,8 +140,9 @@ export async function checkChannelSettings(
   }
 
   const permanent = isTestChain ? [] : parameterProblems(body, "fastPeriods");
-  if (permanent.length > 0)
+  if (permanent.length > 0) {
     throw unsafeGenesis(permanent, "Do not join. No vote can change this, so ask for a new channel.");
+  }
 
   main.warn(
     `The channel started with unsafe settings: ${problems.join("; ")}. Before you deposit, check its current roles and parameters on your own node.`,

@@ -54,12 +54,14 @@ const payoutField = field.parsed<ChannelPayouts[number]>("Shares", "One member's
   argument: "member=amount",
   async parse(text, context) {
     const [, member, money] = /^(.+)=([^=]+)$/.exec(text) ?? [];
-    if (member === undefined || money === undefined)
+    if (member === undefined || money === undefined) {
       throw new InputError(
         `invalid share ${JSON.stringify(text)}`,
         "Write MEMBER=AMOUNT, such as mia=300EUR.",
       );
-    const [main, { number, code }] = [await mainChainOf(context.client), splitAmount(money)];
+    }
+    const main = await mainChainOf(context.client);
+    const { number, code } = splitAmount(money);
     const currency = await main.currency(
       code ?? (await onlyCurrencyOf(main, await context.valueOf(closedChannel))),
     );
@@ -82,11 +84,12 @@ const SETTLEMENT_FIELDS = {
 };
 
 function divisionOf({ pay, accept, byDeposits, byBalances }: Values<typeof SETTLEMENT_FIELDS>): PoolDivision {
-  if ([pay, accept, byDeposits, byBalances].filter(Boolean).length !== 1)
+  if ([pay, accept, byDeposits, byBalances].filter(Boolean).length !== 1) {
     throw new InputError(
       "choose one way to divide the pool",
       "Give the shares, accept a member's proposal, or divide by deposits or by balances.",
     );
+  }
   if (pay !== undefined) return { by: "amounts", payouts: pay };
   if (accept !== undefined) return { by: "proposal", member: accept };
   return { by: byDeposits ? "deposits" : "balances" };
@@ -104,7 +107,8 @@ export const settleChannel = task({
   inbox: ["channel.settle", "channel.rule"],
   signsOn: mainChainOf,
   async execute(main, input, run) {
-    const [id, division] = [input.channel, divisionOf(input)];
+    const id = input.channel;
+    const division = divisionOf(input);
     await run.submitOnly(async () => {
       const record = await main.require(channels, id);
       requireChannelStatus(record, "CLOSED");
@@ -133,12 +137,14 @@ export const settleChannel = task({
     return await main.require(channels, id);
   },
   async report({ client, input, result: { name, status } }) {
-    const [main, id] = [await mainChainOf(client), idToText("chan", input.channel)];
-    if (status === "SETTLED")
+    const main = await mainChainOf(client);
+    const id = idToText("chan", input.channel);
+    if (status === "SETTLED") {
       return {
         message: `Paid out the pool of channel ${name}.`,
         next: [suggest("channel.show", id)],
       };
+    }
     const accept = await participantName(main, await main.me());
     return {
       message: `Recorded your proposal. The other members must accept the proposal of ${accept}.`,
@@ -215,15 +221,17 @@ async function payoutsByBalances({ main, id, record, pools }: Subject) {
     const claims = moneyOwed(record.accounts, deposits, await proveBalances(main, id, currency.code));
     const total = claims.reduce((sum, it) => sum + it.net, 0);
     const [owned, pool] = [total, amount].map((it) => formatMoney(it, currency));
-    if (total === 0)
+    if (total === 0) {
       throw new InputError(
         `no member has ${currency.code} in the channel`,
         `Give each member's share of the ${pool}.`,
       );
-    if (total !== amount)
+    }
+    if (total !== amount) {
       main.warn(
         `The members have ${owned} in the channel, but the pool is ${pool}. It is divided in proportion. Other participants of the channel cannot be paid from the pool.`,
       );
+    }
     payouts.push(...payoutsByDeposits(currency.code, { amount, deposits: claims }));
   }
   return payouts;
@@ -233,11 +241,12 @@ async function payoutsByBalances({ main, id, record, pools }: Subject) {
 function requireWholePool({ pools }: Subject, payouts: ChannelPayouts): void {
   for (const { currency, amount } of pools) {
     const total = payouts.reduce((sum, it) => (it.currency === currency.code ? sum + it.amount : sum), 0);
-    if (total !== amount)
+    if (total !== amount) {
       throw new InputError(
         `the amounts add up to ${formatMoney(total, currency)}, but the pool is ${formatMoney(amount, currency)}`,
         "Divide the whole pool of each currency.",
         "PAYOUTS_INVALID",
       );
+    }
   }
 }

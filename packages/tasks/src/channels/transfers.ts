@@ -102,16 +102,15 @@ function reportTransfer(
   { seq, status }: ChannelTransfer,
   delivered: string,
 ): TaskReport {
-  const [subject, show] = [
-    `${transferNoun(from)} ${seq} of ${shown.amount}`,
-    suggest("channel.show", shown.channel),
-  ];
+  const subject = `${transferNoun(from)} ${seq} of ${shown.amount}`;
+  const show = suggest("channel.show", shown.channel);
   if (status === "DELIVERED") return { message: delivered, next: [show] };
-  if (status === "PENDING")
+  if (status === "PENDING") {
     return {
       message: `Sent ${subject}. A relayer must deliver it.`,
       next: [suggest("channel.relay", shown.channel)],
     };
+  }
   const [message, advice] =
     status === "REFUNDED"
       ? [
@@ -181,20 +180,22 @@ async function confirmTransfer(
   from: ChainName,
   { channel: id, amount, currency, deadline: deadlineIn }: TransferInput,
 ): Promise<void> {
-  const [source, to] = [clients[from], otherChain(from)];
+  const source = clients[from];
+  const to = otherChain(from);
   const record = await clients.main.require(channels, id);
   requireTransferable(record, from, currency);
   const account = await memberAccount(clients, from, record);
   await requireFunds(source, amount, currency);
   const read = clients[to].get.bind(clients[to]);
   const obstacle = await deliveryObstacle(read, to, id, { account, amount, currency });
-  if (obstacle !== undefined)
+  if (obstacle !== undefined) {
     throw new InputError(
       `the ${transferNoun(from)} could not be delivered: ${obstacle}`,
       "Nothing was sent.",
       "UNDELIVERABLE",
       { fix: suggest("channel.show", idToText("chan", id)) },
     );
+  }
   const risk = "A quorum of the channel's validators controls all money in the channel.";
   await source.confirm({
     title: from === "main" ? `Deposit to channel ${record.name}` : `Withdraw from channel ${record.name}`,
@@ -232,7 +233,8 @@ async function awaitOutcome(
   id: Id<"chan">,
   transfer: TransferRef,
 ): Promise<SentTransfer["status"]> {
-  const [source, destination] = [clients[transfer.from], clients[otherChain(transfer.from)]];
+  const source = clients[transfer.from];
+  const destination = clients[otherChain(transfer.from)];
   const key = { channel: id, seq: transfer.seq };
   let relayer: Relayer | undefined = Relayer.connect(clients, id, { only: transfer });
   // The money has left already. If the user declines to sign a relayed step, another relayer can still send it.

@@ -19,12 +19,13 @@ export async function trustChannelNode(
   if (anchor === undefined) throw main.light.unproven("the channel has no anchor");
   const { chainId, epoch, validators } = anchor;
   const claimed = await node.call(getChallenge);
-  if (claimed.chainId !== chainId)
+  if (claimed.chainId !== chainId) {
     throw new InputError(
       `the node runs the chain ${claimed.chainId}, but the channel ${name} is ${chainId}`,
       "Enter the address of your organisation's node in this channel.",
       "WRONG_CHAIN",
     );
+  }
   // The channel's own trust period is private, so the main chain's applies.
   const expiry = {
     confirmedAt: anchor.time,

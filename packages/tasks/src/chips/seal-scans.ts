@@ -89,8 +89,9 @@ async function submitScans(
     await client.signer();
     const { height, blockHash: block } = (await client.light.readHead()).header;
     const ops: Op[] = [];
-    for (const { seal, chip } of scans)
+    for (const { seal, chip } of scans) {
       ops.push(await proveSeal(client.chainId, chip, { seal, height, block, by, purpose }));
+    }
     return ops;
   };
   // SE-4: only a newer block gives a newer challenge. On an idle chain, the refused transaction creates that block.
@@ -145,22 +146,22 @@ export async function scanSeals(
   run: Run,
   { units, purpose, chips }: ScanSealsInput,
 ): Promise<readonly Id<"seal">[]> {
-  if (purpose.kind === "receive")
+  if (purpose.kind === "receive") {
     await scanSeals(client, run, { units, purpose: { kind: "activate" }, chips });
+  }
   const found = await sealsOnUnits(client, units);
   requireSound(found);
   const scans: Scan[] = [];
-  for (const it of found)
+  for (const it of found) {
     if (isScanDue(it.record, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
+  }
   const scanned: Id<"seal">[] = [];
   // A step is named after all seals of its batch, so that a retry finds it after some have changed their status.
   for (const batch of batchesOf(
     found.filter((it) => it.record.profile !== "attested").map((it) => it.seal),
   )) {
-    const [step, due] = [
-      `scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`,
-      scans.filter((it) => batch.includes(it.seal)),
-    ];
+    const step = `scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`;
+    const due = scans.filter((it) => batch.includes(it.seal));
     const wasSigned = await run.isSigned(step);
     if (due.length === 0 && !wasSigned) continue;
     client.progress({ message: "Scanning the seals" });

@@ -138,10 +138,11 @@ const OTHER_SIDE = { provider: "customer", customer: "provider" } as const;
 const DISPUTABLE = ["ACTIVE", "SUSPENDED", "ENDED", "RETURNED"] as const;
 
 function disputeNotes(contract: Contract): readonly string[] {
-  if (!isContractRunning(contract))
+  if (!isContractRunning(contract)) {
     return [
       `Without a ruling, the deposit goes to the ${contract.status === "RETURNED" ? "customer" : "provider"}.`,
     ];
+  }
   return [
     "The contract continues, and needs funds as before. Its charges stay in escrow until the dispute ends.",
     "The arbiter can refund those charges, cancel arrears and end the term. Earlier payments are final.",
@@ -199,11 +200,12 @@ function chargesInDispute(contract: Contract, endsTerm: boolean): number {
 /** What a ruling does if it does not close the contract. */
 async function chargeLines(client: TaskClient, contract: Contract, waiver: number, endsTerm: boolean) {
   const line = (label: string, amount: number) => moneyLine(client, label, amount, contract.terms.currency);
-  if (endsTerm)
+  if (endsTerm) {
     return [
       await line("Charges in dispute with the current period, at most", chargesInDispute(contract, true)),
       await line("The customer does not pay, at most", waiver),
     ];
+  }
   const { cancelledArrears, refunded, toProvider } = divideCharges(acceptedAccount(contract), waiver);
   return [
     await line("Arrears cancelled", cancelledArrears),
@@ -256,11 +258,12 @@ export const ruleOnContract = task({
       const { terms } = contract;
       const endsTerm = input.endTerm && isContractRunning(contract);
       const charges = chargesInDispute(contract, endsTerm);
-      if (winner === "customer" && charges > 0 && input.waive === undefined)
+      if (winner === "customer" && charges > 0 && input.waive === undefined) {
         throw new InputError(
           `up to ${await client.money(charges, terms.currency)} of charges are in dispute`,
           "Give the amount to waive, which may be zero.",
         );
+      }
       const { waive: waiver = Amount.of(0) } = input;
       const isClosing = contract.status === "DISPUTED";
       const defaultAward = winner === "provider" ? awardLimit(contract) : Amount.of(0);

@@ -127,14 +127,16 @@ async function documentsOf(client: TaskClient, { terms, dispute }: Contract) {
     ["contract", terms.provider, terms.termsDigest],
     ...(dispute?.filings ?? []).map((it) => ["dispute", it.by, it.digest] as const),
     ["ruling", terms.arbiter, dispute?.ruling],
-  ] as const)
-    if (digest !== undefined && !equalBytes(digest, ZERO_DIGEST))
+  ] as const) {
+    if (digest !== undefined && !equalBytes(digest, ZERO_DIGEST)) {
       documents.push({
         purpose,
         by,
         canOpen,
         file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
       });
+    }
+  }
   return documents;
 }
 
@@ -185,8 +187,9 @@ export async function readContractStatements(
   const statements: NumberedStatement[] = [];
   for (let number = Math.max(1, last - count + 1); number <= last; number++) {
     const statement = await client.get(contractStatements, { contract: id, number });
-    if (statement === undefined)
+    if (statement === undefined) {
       throw client.light.unproven(`statement ${number} of the contract is missing`);
+    }
     statements.push({ ...statement, terms, number, isFinal: number > periods });
   }
   return statements;

@@ -103,8 +103,9 @@ export async function requireRecentTotal(
   if (terms.meter === undefined) return undefined;
   const reading = await withProvenState(client, (state) => contractReadingOf(state, terms));
   const oldest = client.now() - (await client.parameter("contractReadingAge"));
-  if (reading !== undefined && reading.at >= oldest && reading.at >= (notBefore ?? oldest))
+  if (reading !== undefined && reading.at >= oldest && reading.at >= (notBefore ?? oldest)) {
     return reading.total;
+  }
   const serial = await unitSerial(client, terms.unit);
   throw new InputError(
     `${serial} needs a new reading${reading === undefined ? "" : `: its last one is from ${formatDeadline(reading.at)}`}`,
@@ -147,12 +148,13 @@ function pricesOf(input: Values<typeof PRICE_FIELDS>) {
   const zero = Amount.of(0);
   const { meter, usagePrice = zero, periodPrice = zero, minimum = periodPrice, cap = minimum } = input;
   const { availabilityCredit = zero, deposit = zero } = input;
-  if (meter !== undefined && input.cap === undefined)
+  if (meter !== undefined && input.cap === undefined) {
     throw new InputError(
       "a metered contract needs a cap",
       "Give the highest charge for a period.",
       "CONTRACT_TERMS_INVALID",
     );
+  }
   return { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit };
 }
 
@@ -274,12 +276,13 @@ export const acceptContract = task({
       const { terms } = await requireContractIn(client, contract, ["OFFERED"]);
       const { currency, cap, deposit, arbiterFee } = terms;
       const funds = input.amount ?? defaultFunds(terms, undefined);
-      if (funds < cap)
+      if (funds < cap) {
         throw new InputError(
           "the funds do not cover the first period",
           `Prefund at least the cap of ${await client.money(cap, currency)}.`,
           "CONTRACT_UNDERFUNDED",
         );
+      }
       const reading = await requireRecentTotal(client, terms);
       const total = funds + deposit + arbiterFee;
       await requireFunds(client, total, currency);
@@ -323,11 +326,12 @@ export const fundContract = task({
     run.submitOnly(async () => {
       const { terms, account } = await requireContractIn(client, contract, RUNNING);
       const amount = input.amount ?? defaultFunds(terms, account);
-      if (amount === 0)
+      if (amount === 0) {
         throw new InputError(
           "there is nothing to add",
           "The next periods are covered. To add more, name an amount.",
         );
+      }
       await client.confirm({
         title: `Add funds to the contract for ${await unitSerial(client, terms.unit)}`,
         lines: [await moneyLine(client, "You put in escrow", amount, terms.currency)],

@@ -58,12 +58,13 @@ async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acc
     !(await withProvenState(client, (state) => isIndependent(state, contester, owner, client.now()), {
       isDenialAbsent: true,
     }))
-  )
+  ) {
     throw new InputError(
       `you are not independent of the owner of ${title}`,
       "Only a participant that is unrelated to the owner can contest a design.",
       "NOT_INDEPENDENT",
     );
+  }
   const lapses = (await client.get(lapsedContests, { version: id, contester })) ?? 0;
   const bond = Amount.of(minContestBond(await client.parameter("contestBond"), dismissals + lapses));
   await client.confirm({
@@ -139,8 +140,9 @@ export async function describeContest(client: TaskClient, contest: Contest): Pro
   const name = (id: Id<"acct">) => participantName(client, id);
   const time = timeToText(contest.until);
   const parts = [`by ${await name(contest.contester)}`];
-  if (ruling !== undefined)
+  if (ruling !== undefined) {
     parts.push(`${ruling.upheld ? "upheld" : "dismissed"} by ${await name(ruling.by)}`);
+  }
   if (appeal !== undefined) parts.push(`appealed by ${await name(appeal.by)}`);
   if (arbiter !== undefined) parts.push(`and ${await name(arbiter)} decides by ${time}`);
   else if (ruling !== undefined && appeal === undefined) parts.push(`and open to an appeal until ${time}`);

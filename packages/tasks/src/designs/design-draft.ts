@@ -87,16 +87,18 @@ async function measureDesign(client: TaskClient, { file, unit: confirmed }: Draf
   const model = await client.readModel(file);
   const { measurements, mesh } = model;
   if (measurements === undefined) {
-    if (MODEL_FORMATS.includes(format))
+    if (MODEL_FORMATS.includes(format)) {
       client.warn(
         `The design gets no automatic price, because ${file.name} cannot be measured: ${model.reason}.`,
       );
+    }
     return { stated: { format }, geometry: undefined, mesh };
   }
   const unit = confirmed ?? measurements.unit ?? "mm";
   const geometry = inMillimetres(measurements, unit);
-  if (confirmed === undefined && likelyUnit(measurements) !== unit)
+  if (confirmed === undefined && likelyUnit(measurements) !== unit) {
     client.warn(`${file.name} is very small in millimetres. If it has another unit, give that unit.`);
+  }
   return { stated: { format, ...(unit !== "mm" && { unit }) }, geometry, mesh };
 }
 
@@ -116,16 +118,18 @@ async function picturesOf(
 export async function draftVersion(client: TaskClient, input: DraftInput): Promise<Draft> {
   const { file, licenceFile, codeName, policy = "licensed" } = input;
   const isDirect = input.isDirect || codeName !== undefined;
-  if (codeName !== undefined && (policy !== "private" || input.images?.length))
+  if (codeName !== undefined && (policy !== "private" || input.images?.length)) {
     throw new InputError(
       "a code name is for a private design without pictures",
       "Choose that access, and remove any pictures.",
     );
-  if (isDirect && policy === "open")
+  }
+  if (isDirect && policy === "open") {
     throw new InputError(
       "an open design's file is public, so it has no key to keep",
       "Choose the policy licensed.",
     );
+  }
   const publisher = await client.me();
   const { stated, geometry, mesh } = await measureDesign(client, input);
   const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
@@ -138,11 +142,12 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
   const terms = licenceFile === undefined ? [] : [await withDigest(licenceFile, "terms")];
   // Storing a public copy would also reveal the digest before the claim can be used.
   const copy = [...images.values(), ...terms].find((it) => equalBytes(it.digest, content.digest));
-  if (copy !== undefined)
+  if (copy !== undefined) {
     throw new InputError(
       `${copy.name} is the design file itself`,
       "Images and licences are public. Use another file.",
     );
+  }
   const name = (file.name.split(/[/\\]/).at(-1) ?? "")
     .replaceAll(":", "_")
     .replace(/^[.\s]+/, "")
@@ -229,16 +234,18 @@ function fieldsOf(
 ) {
   const { file, policy, currency, materials = [], steps = [], parents = [] } = input;
   const price = input.price ?? (policy === "open" ? Amount.of(0) : undefined);
-  if (price === undefined)
+  if (price === undefined) {
     throw new InputError(
       "the design has no price",
       "Give a price, which is the royalty per unit. It can be 0.",
     );
-  if (policy === "open" && (input.accessFee ?? 0) > 0)
+  }
+  if (policy === "open" && (input.accessFee ?? 0) > 0) {
     throw new InputError(
       "an open design's file is public, so it cannot have an access fee",
       "Choose the policy licensed.",
     );
+  }
   const characteristics = (input.tolerances ?? []).map((it) => characteristicOf(it, geometry?.dimensions));
   checkNames(
     "material",
@@ -287,8 +294,9 @@ function billOf({ materials = [], parts = [], keptLines = [] }: DraftInput): Bil
 
 function checkIds(noun: string, ids: readonly Uint8Array[], max: number): void {
   checkCount(noun, ids.length, max);
-  if (new Set(ids.map(bytesToKey)).size < ids.length)
+  if (new Set(ids.map(bytesToKey)).size < ids.length) {
     throw new InputError(`the same ${noun} is given twice`, "Give each one once.");
+  }
 }
 
 function checkCount(noun: string, count: number, max: number): void {
@@ -300,19 +308,21 @@ function checkNames(noun: string, names: readonly string[], max: number): void {
   for (const [at, name] of names.entries()) {
     const subject = `the ${noun} ${JSON.stringify(name)}`;
     if (names.indexOf(name) < at) throw new InputError(`${subject} is given twice`, "Give each one once.");
-    if (name === "" || utf8Length(name) > NAME_BYTES_MAX)
+    if (name === "" || utf8Length(name) > NAME_BYTES_MAX) {
       throw new InputError(`${subject} has an invalid name`, `Use 1 to ${NAME_BYTES_MAX} bytes.`);
+    }
   }
 }
 
 function authorsOf(named: Version["authors"], publisher: Id<"acct">): Version["authors"] {
   const total = named.reduce((sum, it) => sum + it.bps, 0);
   const isNamed = named.some((it) => equalBytes(it.payee, publisher));
-  if (total > BPS || (isNamed && total < BPS) || named.some((it) => it.bps === 0))
+  if (total > BPS || (isNamed && total < BPS) || named.some((it) => it.bps === 0)) {
     throw new InputError(
       `the authors' shares are ${named.map((it) => formatShare(it.bps)).join(", ")}`,
       "Give each co-author a share above 0%, and at most 100% in total. You get the rest.",
     );
+  }
   const authors = total < BPS ? [...named, { payee: publisher, bps: BPS - total }] : named;
   checkIds(
     "author",

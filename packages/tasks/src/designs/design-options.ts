@@ -30,7 +30,10 @@ import type { RemixParent } from "./design-royalties.ts";
 
 export const REMIX_BPS_DEFAULT = 1_000;
 
-const [LISTING, TERMS, REMIXES, PRODUCTION] = ["Listing", "Terms", "Remixes", "Production"];
+const LISTING = "Listing";
+const TERMS = "Terms";
+const REMIXES = "Remixes";
+const PRODUCTION = "Production";
 const MAY_BE_ZERO = { mayBeZero: true };
 
 /** Splits "ben=30%". A title may contain "=", so only a final percentage counts as a share. */
@@ -63,8 +66,9 @@ const coAuthor = field.parsed<Version["authors"][number]>(
     argument: "name=share",
     async parse(text, context) {
       const { name, bps } = splitShare(text);
-      if (bps === undefined)
+      if (bps === undefined) {
         throw new InputError(`the co-author ${text} has no share`, "Write it as ben=30%.");
+      }
       return { payee: await lookUpParticipant(context, name), bps };
     },
   },
@@ -91,8 +95,9 @@ const part = field.parsed<PartCount>(
     async parse(text, context) {
       const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
       const quantity = Number(count);
-      if (quantity >= 1 && quantity <= BILL_PARTS_MAX)
+      if (quantity >= 1 && quantity <= BILL_PARTS_MAX) {
         return { version: await lookUpVersion(context, name), quantity };
+      }
       throw new InputError(
         `the quantity of the part ${JSON.stringify(name)} is ${count}`,
         `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,

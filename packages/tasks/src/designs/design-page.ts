@@ -100,9 +100,11 @@ async function ancestorsOf(client: TaskClient, { parents }: Version): Promise<re
     const record = await client.require(designVersions, version);
     const { owner } = await client.require(designs, record.design);
     ancestors.push({ version, generation, owner, title: await versionTitle(client, version) });
-    for (const parent of record.parents)
-      if (!queue.has(bytesToKey(parent.version)))
+    for (const parent of record.parents) {
+      if (!queue.has(bytesToKey(parent.version))) {
         queue.set(bytesToKey(parent.version), { version: parent.version, generation: generation + 1 });
+      }
+    }
   }
   return ancestors;
 }
@@ -116,7 +118,8 @@ export async function findRemixes(
   const isRemix = (it: Version) =>
     it.status !== "RETIRED" && it.parents.some(({ version }) => equalBytes(version, id));
   const remixes: Id<"vers">[] = [];
-  for await (const it of linkedRecords(client, designVersions, idToText("vers", id), isRemix))
+  for await (const it of linkedRecords(client, designVersions, idToText("vers", id), isRemix)) {
     if (remixes.push(it.id) === limit) break;
+  }
   return remixes;
 }

@@ -68,8 +68,9 @@ export const createDesign = task({
   },
   async execute(client, input, run) {
     const draft = await draftVersion(client, input);
-    if (input.confirmsTerms && !(await run.isSigned("claim")))
+    if (input.confirmsTerms && !(await run.isSigned("claim"))) {
       await confirmTerms(client, draft, input.accessFee);
+    }
     return await publishVersion(client, run, input, draft, undefined);
   },
   report: ({ result }) =>
@@ -137,8 +138,9 @@ export const reviseDesign = task({
     const revision = await inherit(client, previous, input);
     const draft = await draftVersion(client, revision);
     const published = await publishVersion(client, run, revision, draft, design);
-    if (input.retirePrevious && (await client.require(designVersions, previous)).status === "LIVE")
+    if (input.retirePrevious && (await client.require(designVersions, previous)).status === "LIVE") {
       await run.submit("retire", () => op("design.retire", { version: previous }));
+    }
     return published;
   },
   async report({ client, result }) {
@@ -171,10 +173,11 @@ async function publishVersion(
   const saltWhenUsable = await claimFile(client, run, content, async () => {
     await checkedParents();
     warnOfTolerances(client, fields.characteristics, metadata);
-    if (listing && input.steps?.length)
+    if (listing && input.steps?.length) {
       client.warn(
         "A code name does not hide the steps. Validators, and anyone with a unit's label, can read them.",
       );
+    }
     if (revised === undefined) await warnOfSameTitle(client, metadata.title);
   });
   const stored: { readonly file: Id<"file">; readonly role: Attachment["role"] }[] = [];
@@ -209,8 +212,9 @@ async function publishVersion(
 function warnOfTolerances(client: TaskClient, all: Version["characteristics"], { geometry }: DesignMetadata) {
   for (const characteristic of all) {
     const actual = geometry && dimensionOutside(characteristic, geometry.dimensions);
-    if (actual !== undefined)
+    if (actual !== undefined) {
       client.warn(`The model's ${characteristic.code} is ${actual}, which is outside its tolerance.`);
+    }
   }
 }
 
@@ -236,8 +240,9 @@ async function copiesOf(client: TaskClient, version: Id<"vers">, role: "image" |
     const { mediaType, plainDigest } = await client.require(files, attached.file);
     const bytes =
       plainDigest === undefined ? await readAttachment(client, attached, IMAGE_BYTES_MAX) : undefined;
-    if (bytes === undefined)
+    if (bytes === undefined) {
       throw new InputError(`the previous version's ${role} file cannot be copied`, "Give the file again.");
+    }
     copies.unshift({ source: bytesSource(bytes), name: `the previous ${role} file`, mediaType });
   }
   return copies;
@@ -318,9 +323,9 @@ export const addDesignFile = task({
     const { isDirect } = (await contentRecord(client, id)) ?? {};
     const upload = { ...file, digest, isPublic: version.policy === "open", isDirect };
     const role = equalBytes(digest, version.contentDigest) ? "content" : "representation";
-    if (role === "content" || version.representations.some((it) => equalBytes(it, digest)))
+    if (role === "content" || version.representations.some((it) => equalBytes(it, digest))) {
       await requireOwnDesign(client, version.design);
-    else {
+    } else {
       const saltWhenUsable = await claimFile(client, run, upload, () => requireCapacity(client, id));
       await run.submit("add", async () =>
         op("design.addRepresentation", { version: id, digest, salt: await saltWhenUsable() }),

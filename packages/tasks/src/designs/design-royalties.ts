@@ -60,27 +60,30 @@ export async function deriveFrom(
     const title = JSON.stringify(await versionTitle(client, version));
     await requireRemixable(client, version, parent, title);
     const bps = offered ?? parent.remixBps;
-    if (bps < parent.remixBps)
+    if (bps < parent.remixBps) {
       throw new InputError(
         `${title} requires at least ${formatShare(parent.remixBps)} of a remix's price, but gets ${formatShare(bps)}`,
         "Raise the share, or leave it out to pay the minimum.",
         "PARENT_TERMS_UNMET",
       );
-    if (parent.currency !== currency && bps + parent.minIn > 0)
+    }
+    if (parent.currency !== currency && bps + parent.minIn > 0) {
       throw new InputError(
         `${title} earns its royalty in ${parent.currency}, not ${currency}`,
         `Price the remix in ${parent.currency}.`,
         "CURRENCY_MISMATCH",
       );
+    }
     parents.push({ version, bps, minIn: parent.minIn });
     depth = Math.max(depth, parent.depth + 1);
   }
   const total = parents.reduce((sum, it) => sum + it.bps, 0);
-  if (total > BPS)
+  if (total > BPS) {
     throw new InputError(
       `the parents' shares total ${formatShare(total)}`,
       "Use fewer parents or smaller shares.",
     );
+  }
   if (depth > DEPTH_MAX) throw lineageTooLarge();
   return { parents: parents.toSorted((a, b) => compareBytes(a.version, b.version)), depth, currency };
 }
@@ -96,19 +99,21 @@ export async function mayRemix(client: TaskClient, id: Id<"vers">, parent: Versi
 }
 
 async function requireRemixable(client: TaskClient, id: Id<"vers">, parent: Version, title: string) {
-  if (parent.status !== "LIVE")
+  if (parent.status !== "LIVE") {
     throw new InputError(
       `${title} is ${parent.status}, so it cannot be remixed`,
       "Remix a LIVE version.",
       "WRONG_STATUS",
     );
+  }
   if (await mayRemix(client, id, parent)) return;
-  if (parent.remix === "none")
+  if (parent.remix === "none") {
     throw new InputError(
       `${title} does not allow remixes`,
       "Only its owner can derive from it.",
       "REMIX_REFUSED",
     );
+  }
   const me = await client.me();
   const name = await participantName(client, (await client.require(designs, parent.design)).owner);
   throw new InputError(
@@ -136,9 +141,11 @@ function lineageTooLarge(): InputError {
 function ancestorsOf(client: TaskClient, { parents }: Derivation): Promise<StateView> {
   return withProvenState(client, (state) => {
     const ids = new Map(parents.map((it) => [bytesToKey(it.version), it.version]));
-    for (const id of ids.values())
-      for (const it of state.get(designVersions, id)?.parents ?? [])
+    for (const id of ids.values()) {
+      for (const it of state.get(designVersions, id)?.parents ?? []) {
         ids.set(bytesToKey(it.version), it.version);
+      }
+    }
     if (ids.size > ANCESTORS_MAX) throw lineageTooLarge();
     return state;
   });
@@ -152,14 +159,16 @@ export async function requirePriceCovers(client: TaskClient, derivation: Derivat
     catchRefusal(() => computePayoutTable(state, unregistered, derivation, Amount.of(amount)));
   const refusal = refusalAt(price);
   if (refusal === undefined) return;
-  if (refusal.code === "CURRENCY_MISMATCH")
+  if (refusal.code === "CURRENCY_MISMATCH") {
     throw new InputError(
       `an ancestor earns its royalty in another currency than ${derivation.currency}`,
       "Price the remix in its ancestors' currency.",
       refusal.code,
     );
-  if (refusalAt(Amount.max) !== undefined)
+  }
+  if (refusalAt(Amount.max) !== undefined) {
     throw new InputError("the ancestors' shares total more than 100%", "Use other parents.", refusal.code);
+  }
   let [refused, accepted]: [number, number] = [price, Amount.max];
   while (accepted - refused > 1) {
     const middle = refused + Math.floor((accepted - refused) / 2);

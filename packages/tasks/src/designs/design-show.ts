@@ -75,10 +75,11 @@ export const DESIGN_SPECIFICATION = tableColumns<DesignPage>((out) => ({
 
 async function loadDesign(client: TaskClient, id: Id<"vers">) {
   const { part } = await client.require(designVersions, id);
-  if (part !== undefined)
+  if (part !== undefined) {
     throw new InputError(`${partLabel(part)} is a part, not a design`, "", "USAGE", {
       fix: suggest("part.show", idToText("vers", id)),
     });
+  }
   const page = await readDesignPage(client, id);
   const certified = await restrictionText(client, page.access?.restriction);
   return {

@@ -78,12 +78,13 @@ export const approveRemix = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const approval = await client.get(remixApprovals, { version: input.version, designer: input.designer });
-      if (!input.isWithdrawn && approval !== undefined && equalBytes(approval.by, await client.me()))
+      if (!input.isWithdrawn && approval !== undefined && equalBytes(approval.by, await client.me())) {
         throw new InputError(
           `${await participantName(client, input.designer)} may already remix ${await quotedTitle(client, input.version)}`,
           "No further approval is needed.",
           "DUPLICATE",
         );
+      }
       return op("design.approveRemix", input);
     }),
   report: ({ input, shown }) => ({
@@ -116,13 +117,14 @@ export const assignShare = task({
       const { authors, seq } = await client.require(designVersions, input.version);
       const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
       const share = authors.find((it) => equalBytes(it.payee, me));
-      if (share === undefined)
+      if (share === undefined) {
         throw new InputError(
           `you have no share of ${title}`,
           "The design's page lists its authors.",
           "NOT_YOURS",
           { fix: suggest("design.show", idToText("vers", input.version)) },
         );
+      }
       await client.confirm({
         title: `Assign your share of ${title}`,
         lines: [
@@ -153,12 +155,13 @@ export const confirmAuthorship = task({
       const { confirmedAuthors, seq } = await client.require(designVersions, input.version);
       const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
       const me = await client.me();
-      if (confirmedAuthors.some((it) => equalBytes(it, me)))
+      if (confirmedAuthors.some((it) => equalBytes(it, me))) {
         throw new InputError(
           `you are already shown as an author of ${title}`,
           "Nothing needs to be done.",
           "DUPLICATE",
         );
+      }
       const notes = ["Passports of its units will name you as a designer. This cannot be undone."];
       await client.confirm({ title: `Be shown as an author of ${title}`, lines: [], notes });
       return op("design.confirm", input);

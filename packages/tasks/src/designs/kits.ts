@@ -51,20 +51,20 @@ export const createKit = task({
     report: field.file("Report", "Your test report").optional(),
   },
   async execute(client, { job, fee, ...input }, run) {
-    const [settings, report] = [
-      await withDigest(input.settings),
-      input.report && (await withDigest(input.report)),
-    ];
+    const settings = await withDigest(input.settings);
+    const report = input.report && (await withDigest(input.report));
     // Publishing first means that a refusal leaves no stored files behind.
     const receipt = await run.submit("publish", async () => {
       await requirePublishable(client, job, settings);
-      if (report !== undefined && equalBytes(report.digest, settings.digest))
+      if (report !== undefined && equalBytes(report.digest, settings.digest)) {
         throw new InputError(
           `${report.name} is the settings file itself`,
           "Give the test report, or leave it out.",
         );
-      for (const file of report === undefined ? [settings] : [settings, report])
+      }
+      for (const file of report === undefined ? [settings] : [settings, report]) {
         await checkStorable(client, file);
+      }
       return op("kit.publish", { job, reportDigest: report?.digest ?? ZERO_DIGEST, fee });
     });
     const { kit } = receipt.event("kit.published");
@@ -108,19 +108,22 @@ async function requirePublishable(
   if (failed > 0) throw notPassed("has units that failed inspection");
   if (status === "ABORTED") throw notPassed("was aborted");
   if (passed === 0) throw notPassed("has no inspected unit", "Finish the job, and have its units inspected.");
-  if (status !== "COMPLETED")
+  if (status !== "COMPLETED") {
     throw notPassed("is still open", "Close it first.", suggest("production.job.close", idToText("job", id)));
-  if (!equalBytes(settings.digest, settingsDigest))
+  }
+  if (!equalBytes(settings.digest, settingsDigest)) {
     throw new InputError(
       `${settings.name} differs from the settings that ${job} was started with`,
       "Give exactly the same file. Changed settings need a new test job.",
       "ATTACHMENT_MISMATCH",
     );
+  }
   const existing = await client.get(kitSettings, { version, settingsDigest });
-  if (existing !== undefined)
+  if (existing !== undefined) {
     throw new InputError("these settings are already published for this design", "", "DUPLICATE", {
       fix: suggest("design.kit.show", idToText("kit", existing)),
     });
+  }
 }
 
 export const OWN_KIT = field

@@ -74,8 +74,9 @@ export const grantLicence = task({
   },
   execute: (client, { version, quota = 0, scrap = 0, tests = 0, validFor, ...limits }, run) =>
     submitLicence(run, () => {
-      if (quota + tests === 0)
+      if (quota + tests === 0) {
         throw new InputError("the licence would allow no units", "Give a number of units, or of test units.");
+      }
       const subject = { kind: "version", id: version } as const;
       return op("licence.grant", { ...limits, subject, quota, scrap, tests, until: client.after(validFor) });
     }),
@@ -145,11 +146,13 @@ export const takeLicence = task({
 async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, quota: number): Promise<void> {
   const { policy } = await client.require(designVersions, version);
   if (policy === "licensed") return;
-  const [title, id] = [await quotedTitle(client, version), idToText("vers", version)];
-  if (policy === "open")
+  const title = await quotedTitle(client, version);
+  const id = idToText("vers", version);
+  if (policy === "open") {
     throw new InputError(`${title} is open, so it needs no licence`, "", "WRONG_STATUS", {
       fix: suggest("file.download", id),
     });
+  }
   const owner = await participantName(client, await ownerOf(client, version));
   const values = { grantee: shortId("acct", await client.me()), quota: `${quota}` };
   throw new InputError(

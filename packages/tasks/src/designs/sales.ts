@@ -58,11 +58,12 @@ export const createDesignSale = task({
       const { design } = await client.require(designVersions, version);
       const { head } = await requireOwnDesign(client, design);
       const buyer = await participantName(client, to);
-      if (!sharesKeys && (await hasDirectFiles(client, design)))
+      if (!sharesKeys && (await hasDirectFiles(client, design))) {
         throw new InputError(
           `no custodian could give ${buyer} the design's keys`,
           "Share the keys with the offer.",
         );
+      }
       await client.confirmNow({
         title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
         lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
@@ -121,14 +122,16 @@ export const acceptDesignSale = task({
     await run.submitOnly(
       async () => {
         const { title, owner, head, current, to, price, offeredAt } = await requireOffer(client, design);
-        if (!equalBytes(to, await client.me()))
+        if (!equalBytes(to, await client.me())) {
           throw new InputError(
             `${title} is offered to ${await participantName(client, to)}`,
             "Only the receiver can accept.",
             "NOT_YOURS",
           );
-        if (!isUnchecked || (await hasDirectFiles(client, design)))
+        }
+        if (!isUnchecked || (await hasDirectFiles(client, design))) {
           await requireReadableFiles(client, design);
+        }
         const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
         await client.confirm({
           terms: termsDigest(design, head, current, price, offeredAt),

@@ -30,8 +30,9 @@ function dayOf(time: Nanos | undefined): string | undefined {
 
 async function readPurchase(client: TaskClient, id: Id<"ordr">) {
   const { order, ...page } = await readOrderPage(client, id);
-  if (!isPurchase(order))
+  if (!isPurchase(order)) {
     throw new InputError("this order was not placed in the shop", "Export its invoice once it is completed.");
+  }
   const { terms, purchase } = order;
   const [reading, { details }, { location }, name] = await Promise.all([
     readAddress(client, id),
@@ -97,11 +98,12 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
 /** It travels with the parcel, so it has no prices. */
 export async function orderPackingSlip(client: TaskClient, id: Id<"ordr">): Promise<PrintedDocument> {
   const { order, units, maker, address, item } = await readPurchase(client, id);
-  if (address === undefined)
+  if (address === undefined) {
     throw new InputError(
       "the delivery address is not available",
       "A maker sees it after accepting the order.",
     );
+  }
   const tracking = await readTracking(client, id);
   return {
     title: "Packing slip",

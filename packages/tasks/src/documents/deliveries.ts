@@ -88,12 +88,13 @@ export async function recallNotices(
   const customers = [...Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()].filter((own) =>
     own.some(isOutstanding),
   );
-  if (record.status !== "OPEN" || customers.length === 0)
+  if (record.status !== "OPEN" || customers.length === 0) {
     throw new InputError(
       "none of your outside customers has goods of this recall",
       "No notice is needed unless it is still spreading.",
       "NOT_FOUND",
     );
+  }
   if (record.isSpreading) client.warn(STILL_SPREADING);
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];

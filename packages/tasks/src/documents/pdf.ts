@@ -66,7 +66,7 @@ const GRAPHEMES = new Intl.Segmenter();
 function wrap(text: string, fits: (line: string) => boolean): readonly string[] {
   const lines: string[] = [];
   let line = "";
-  for (const word of text.split(/(?<= )/))
+  for (const word of text.split(/(?<= )/)) {
     for (const part of fits(word.trimEnd())
       ? [word]
       : Array.from(GRAPHEMES.segment(word), (it) => it.segment)) {
@@ -76,6 +76,7 @@ function wrap(text: string, fits: (line: string) => boolean): readonly string[] 
       }
       line += part;
     }
+  }
   return [...lines, line];
 }
 
@@ -116,7 +117,8 @@ class Writer {
       this.reserve(style.size * LINE_SPACING);
       let left = MARGIN;
       for (const [at, { width, isNumber }] of columns.entries()) {
-        const [text, right] = [wrapped[at]?.[line] ?? "", left + width * CONTENT_WIDTH];
+        const text = wrapped[at]?.[line] ?? "";
+        const right = left + width * CONTENT_WIDTH;
         this.draw(text, isNumber ? right - this.widthOf(text, style) : left, style);
         left = right;
       }
@@ -138,13 +140,14 @@ class Writer {
   }
 
   numberPages(): void {
-    for (const [at, page] of this.pdf.getPages().entries())
+    for (const [at, page] of this.pdf.getPages().entries()) {
       page.drawText(`Page ${at + 1} of ${this.pdf.getPageCount()}`, {
         x: MARGIN,
         y: MARGIN / 2,
         size: SMALL.size,
         font: this.regular,
       });
+    }
   }
 
   /** Widens each column to its longest word, if the other columns can spare that width. */
@@ -215,7 +218,8 @@ class Writer {
   }
 
   private draw(text: string, x: number, { size, isBold }: Style): void {
-    const [font, y] = [this.fallbackFor(text), this.y - size];
+    const font = this.fallbackFor(text);
+    const y = this.y - size;
     if (font === undefined) this.page.drawText(text, { x, y, size, font: isBold ? this.bold : this.regular });
     else this.drawAsImage(font, text, x, y, size / LINE_IMAGE.em);
   }
@@ -224,9 +228,11 @@ class Writer {
     const { height, baseline } = LINE_IMAGE;
     // Each row fills whole bytes.
     const width = 8 * (Math.ceil(font.widthOf(text) / 8) + 1);
-    const [pixels, bits] = [font.draw(text, width), new Uint8Array((width * height) / 8)];
-    for (let at = 0; at < pixels.length; at++)
+    const pixels = font.draw(text, width);
+    const bits = new Uint8Array((width * height) / 8);
+    for (let at = 0; at < pixels.length; at++) {
       if ((pixels[at] ?? 0) < HALF_OPAQUE) bits[at >> 3] = (bits[at >> 3] ?? 0) | (0x80 >> (at % 8));
+    }
     const { context } = this.pdf;
     const image = context.flateStream(bits, {
       Subtype: "Image",
@@ -254,8 +260,9 @@ export async function documentToPdf(
   const writer = new Writer(pdf, fallback);
   writer.row(FULL_WIDTH, [title], TITLE);
   writer.skip(ROW_GAP);
-  for (const [label, value] of Object.entries(facts))
+  for (const [label, value] of Object.entries(facts)) {
     if (value) writer.row(FACT_COLUMNS, [label, value], BODY);
+  }
   writer.skip(SECTION_GAP);
   const headings = Object.keys(parties);
   const columns = headings.map(() => ({ width: 1 / headings.length }));

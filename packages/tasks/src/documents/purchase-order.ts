@@ -24,11 +24,12 @@ async function supplierLines(
 
   const outsideSupplier = must(order.outsideSupplier, "the order's supplier");
   const partner = (await PartnerList.read(client, outsideSupplier)).get(outsideSupplier);
-  if (partner === undefined)
+  if (partner === undefined) {
     throw new InputError(
       "you cannot read the supplier's name",
       "Use a key that can open your company's partners.",
     );
+  }
   return [partner.name, ...partner.contact.split("\n")];
 }
 

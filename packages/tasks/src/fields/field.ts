@@ -65,7 +65,8 @@ function integer(label: string, hint: string | undefined, min: number, max: numb
 
 /** Parses "2.50" or "2.50 EUR" in the task's currency. */
 export async function parseAmount(entry: string, context: FieldContext): Promise<Amount> {
-  const [{ number, code }, format] = [splitAmount(entry), await context.currency()];
+  const { number, code } = splitAmount(entry);
+  const format = await context.currency();
   if (code === undefined || code.toUpperCase() === format.code) return parseMoney(number, format);
   throw new InputError(`${entry} is not an amount in ${format.code}`, `Write the amount in ${format.code}.`);
 }
@@ -124,8 +125,9 @@ function deadline(label: string, hint?: string, { min = SECOND, max = DURATION_M
       // A retry skips these checks, so that it can resume after the time has passed.
       const time = await context.lookUp(`${label} ${it}`, () => {
         const at = timeFromText(it, Date.now(), "end");
-        if (at !== undefined && at < context.client.now())
+        if (at !== undefined && at < context.client.now()) {
           throw new InputError(`${it} is in the past`, advice);
+        }
         if (at !== undefined && isInRange(context.client.timeUntil({ at }))) return Promise.resolve(`${at}`);
         throw new InputError(`invalid deadline ${JSON.stringify(it)}`, advice);
       });
@@ -203,11 +205,12 @@ function textFile<V extends object | string>(
   const { kind, options } = file(label, hint);
   const read = async (entries: readonly Entry[], context: FieldContext) => {
     const { source, name } = await kind.parse(entries, context);
-    if (source.size > bytesMax)
+    if (source.size > bytesMax) {
       throw new InputError(
         `${name} is larger than ${formatSize(bytesMax)}`,
         "Check that it is the right file.",
       );
+    }
     return await parse(new TextDecoder().decode(await readAllBytes(source.stream(0))), name, context);
   };
   return new Field<V>({ control: kind.control, argument: kind.argument, parse: read }, options);

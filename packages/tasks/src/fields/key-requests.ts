@@ -87,12 +87,13 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
 /** Checks the chain and the signature, so that nobody confirms altered fields. */
 export function verifyKeyRequest(client: TaskClient, request: KeyRequest): void {
   const { kind, chainId, key, proof } = request;
-  if (chainId !== client.chainId)
+  if (chainId !== client.chainId) {
     throw new InputError(
       `the request is for chain ${chainId}, not ${client.chainId}`,
       "Ask for a new request for this network.",
       "WRONG_CHAIN",
     );
+  }
   const binding =
     request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
   const message = possessionDigest(
@@ -101,10 +102,11 @@ export function verifyKeyRequest(client: TaskClient, request: KeyRequest): void 
     key,
     binding,
   );
-  if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
+  if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof })) {
     throw new InputError(
       "the request was changed after it was signed",
       "Do not approve it. Ask for a new request.",
       "POSSESSION_UNPROVEN",
     );
+  }
 }

@@ -60,7 +60,8 @@ export function record<Kind extends IdKind, V>(
   entity: Entity<Id<Kind>, V>,
   options: RecordOptions<Kind, V> = {},
 ): Field<Id<Kind>> {
-  const [{ noun }, kind] = [entity, kindOf(entity)];
+  const { noun } = entity;
+  const kind = kindOf(entity);
   const {
     label = noun.replace(/^./, (it) => it.toUpperCase()),
     hint = `The ${noun}'s id or id prefix${isTitledKind(kind) ? ", or the title of its design" : isNamedKind(kind) ? ", or its name" : ""}`,

@@ -34,7 +34,8 @@ export function wherePrivate(
   fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) => boolean | Promise<boolean>,
 ) {
   return async (_: PublicUnit, viewer: Viewer, id: Id<"unit">): Promise<boolean> => {
-    const [key, reads] = [idToText("unit", id), privateReads.get(viewer) ?? new Map()];
+    const key = idToText("unit", id);
+    const reads = privateReads.get(viewer) ?? new Map();
     const read: Promise<Unit | undefined> = reads.get(key) ?? getIfReadable(viewer.client, units, id);
     privateReads.set(viewer, reads.set(key, read));
     const unit = await read;
@@ -85,11 +86,12 @@ export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?
       // In members mode, the genuine unit can also be hidden from the recipient of a copy.
       const { serial } = found.record;
       const label = `${namesakes > 1 ? `${namesakes} units` : "Other units can"} have the serial number ${serial}`;
-      if (namesakes > 1 || (mustBeUnique && namesakes === 1 && !text.startsWith("unit1")))
+      if (namesakes > 1 || (mustBeUnique && namesakes === 1 && !text.startsWith("unit1"))) {
         context.choices.push({
           label: `${label}. This one is`,
           value: `${shortId("unit", found.id)}, made by ${await participantName(client, found.record.maker)}`,
         });
+      }
       return found;
     },
     display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
@@ -146,8 +148,9 @@ export async function selectedUnits(
   { units: named, order }: UnitSelection,
   run: Run,
 ): Promise<readonly Id<"unit">[]> {
-  if ((order === undefined) === (named === undefined))
+  if ((order === undefined) === (named === undefined)) {
     throw new InputError("name the units or their order", "Give serial numbers or an order, but not both.");
+  }
   if (order === undefined) return distinctIds(named ?? []);
   return await rememberIds(run, "unit", async () => {
     const { units: made } = await client.require(orders, order);

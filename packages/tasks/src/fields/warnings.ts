@@ -46,17 +46,19 @@ export async function acknowledgementFor(
   const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
   const notes = [...recalled, ...new Set(others.map((it) => it.message))];
   if (hasFailed) notes.push(`${serial}, its batch or one of its parts failed an inspection.`);
-  if (record.isUnserviceable)
+  if (record.isUnserviceable) {
     notes.push(`${serial} or one of its parts needs an inspection, or has an expired or unknown life.`);
+  }
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
-  if (!acknowledgeWarnings)
+  if (!acknowledgeWarnings) {
     throw new InputError(
       `${serial} ${recalled.length > 0 ? "is recalled or contains a recalled part" : "has a warning"}`,
       [...notes, "To take it anyway, repeat the request and acknowledge the warnings."].join("\n"),
       "WARNING_UNACKNOWLEDGED",
       { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
     );
+  }
   await show({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
   return marks;
 }

@@ -52,11 +52,12 @@ export async function obtainDirectKey(
     reason === undefined && ((await keyFromOwnCopy(client, file)) ?? (await keyFromGrant(client, file)));
   if (held) return { key: held };
   const own = decryptionKeyOf(machineSigner ?? (await unlockKey(client, await client.publicKey())));
-  if (own === undefined)
+  if (own === undefined) {
     throw new InputError(
       `your key can only sign, so it cannot receive the key of ${name}`,
       "Use a key file.",
     );
+  }
   const recipientOf = (it: FileRequest) =>
     [own, ...machineKeys].find((pair) => equalBytes(pair.publicKey, it.recipient));
   const fits = (it: FileRequest, me: Id<"acct">) =>
@@ -71,12 +72,13 @@ export async function obtainDirectKey(
   if (request === undefined) throw noOwnCopyError(file);
   const record = await client.require(fileRequests, request);
   const owner = await participantName(client, await fileOwnerOf(client, file.record));
-  if (record.released === undefined)
+  if (record.released === undefined) {
     throw new InputError(
       `${owner} has not released the key of ${name} yet`,
       `Your request waits in their inbox until ${timeToText(record.statusAt)}. Repeat this later, at no further cost. If they do not answer, any access fee is refunded.`,
       KEY_PENDING,
     );
+  }
   const key = decryptReleasedKey(
     recipientOf(record) ?? own,
     bindingOf(client, file),

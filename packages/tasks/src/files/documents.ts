@@ -92,8 +92,9 @@ export async function submitWithDocument(
     "with document",
     async () => {
       const { readers, ops } = await plan(digest);
-      if (document !== undefined)
+      if (document !== undefined) {
         await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"), notes);
+      }
       await storeDocument(client, run, stored, readers);
       return ops;
     },

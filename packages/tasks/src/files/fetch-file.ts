@@ -189,8 +189,9 @@ async function* checked(
     hash.update(chunk);
     yield chunk;
   }
-  if (!equalBytes(hash.digest(), record.digest))
+  if (!equalBytes(hash.digest(), record.digest)) {
     throw new ContentError("FILE_CORRUPT", shortId("file", id), "the downloaded copy changed");
+  }
 }
 
 /** The ledger cannot check that the ciphertext holds the plaintext that the owner claims. */
@@ -218,6 +219,7 @@ async function* verifiedPlaintext(
     const isIntact = equalBytes(await digestOfSource(stored, client.hasher), file.record.digest);
     throw isIntact ? mismatch("does not decrypt with the key that its owner shared") : error;
   }
-  if (!equalBytes(hash.digest(), contentDigestOf(file.record)))
+  if (!equalBytes(hash.digest(), contentDigestOf(file.record))) {
     throw mismatch("decrypts to other contents than its record states");
+  }
 }

@@ -87,13 +87,15 @@ export async function findEntitlement(
     isUsableLicence(it, me, client.now()) &&
     isSame(it.subject.id, subject?.id) &&
     (machine === undefined || it.machine === undefined || equalBytes(it.machine, machine));
-  for await (const { id, record } of linkedRecords(client, licences, idToText("acct", me), covers))
+  for await (const { id, record } of linkedRecords(client, licences, idToText("acct", me), covers)) {
     return { kind: "licence", licence: id, machine: record.machine };
+  }
   if (subject?.kind === "version" && roles.includes("maker")) {
     const { policy } = await client.require(designVersions, subject.id);
     if (policy === "licensed") return { kind: "takeLicence", version: subject.id };
   }
-  const [name, ownerName] = [await participantName(client, me), await participantName(client, owner)];
+  const name = await participantName(client, me);
+  const ownerName = await participantName(client, owner);
   const licence = subject === undefined ? "" : `A maker needs an active licence for the ${subject.kind}. `;
   throw new InputError(
     `${name} may not read ${shortId("file", file.id)}`,
@@ -137,8 +139,12 @@ async function findCase(client: TaskClient, { id, record }: FileRef): Promise<En
     return isOpen && equalBytes(it.file, id) && isSame(it.challenge?.arbiter, me);
   });
   for await (const { id: request } of challenges) return { kind: "challenge", request };
-  if (subject.kind === "version" && isSame((await getIfReadable(client, contests, subject.id))?.arbiter, me))
+  if (
+    subject.kind === "version" &&
+    isSame((await getIfReadable(client, contests, subject.id))?.arbiter, me)
+  ) {
     return { kind: "contest", version: subject.id };
+  }
   const disputes = linkedRecords(client, orders, of, (it) => {
     const isAbout = isSame(subject.kind === "kit" ? it.terms.kit : it.terms.version, subject.id);
     return isAbout && it.status === "DISPUTED" && equalBytes(currentArbiter(it), me);
@@ -199,8 +205,9 @@ export async function meetRestriction(
 export async function requireMayDisclose(client: TaskClient, id: Id<"file">): Promise<void> {
   if (client.options.capsCost !== true) return;
   const record = await client.require(files, id);
-  if (record.plainDigest === undefined || !equalBytes(await fileOwnerOf(client, record), await client.me()))
+  if (record.plainDigest === undefined || !equalBytes(await fileOwnerOf(client, record), await client.me())) {
     return;
+  }
   throw new InputError(
     "a key with a spending limit cannot share or download the company's encrypted files",
     "Use a key without a limit.",

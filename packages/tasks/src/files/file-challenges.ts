@@ -58,21 +58,23 @@ export const challengeFile = task({
 async function challengeableRequest(client: TaskClient, file: Id<"file">): Promise<Id<"freq">> {
   const name = shortId("file", file);
   const id = await client.get(firstRequests, { file, requester: await client.me() });
-  if (id === undefined)
+  if (id === undefined) {
     throw new InputError(
       `you have not requested ${name} under a licence`,
       "Try to download it first.",
       "NOT_FOUND",
       { fix: suggest("file.download", idToText("file", file)) },
     );
+  }
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
-  if (status === "WAITING")
+  if (status === "WAITING") {
     throw new InputError(
       `the key of ${name} has not been released yet`,
       "If it never is, your fee is refunded without a challenge.",
       "WRONG_STATUS",
     );
+  }
   throw new InputError(
     status === "CHALLENGED"
       ? `you have already challenged ${name}`
@@ -102,7 +104,8 @@ export const ruleOnFile = task({
   },
   inbox: ["file.rule"],
   async execute(client, { request, decision, ...reasons }, run) {
-    const [isUpheld, statement] = [decision === "uphold", reasonDocument(reasons)];
+    const isUpheld = decision === "uphold";
+    const statement = reasonDocument(reasons);
     const digest = await documentDigest(statement);
     const record = await client.require(fileRequests, request);
     const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);
@@ -141,14 +144,16 @@ export const ruleOnFile = task({
 
 async function requireArbiter(client: TaskClient, id: Id<"freq">, { status, challenge }: FileRequest) {
   const advice = "Your inbox lists the challenges that wait for you.";
-  if (status !== "CHALLENGED" || challenge === undefined)
+  if (status !== "CHALLENGED" || challenge === undefined) {
     throw new InputError(`${shortId("freq", id)} is ${status}, not CHALLENGED`, advice, "WRONG_STATUS");
-  if (challenge.arbiter === undefined)
+  }
+  if (challenge.arbiter === undefined) {
     throw new InputError(
       `the arbiter of ${shortId("freq", id)} is still being drawn`,
       advice,
       "WRONG_STATUS",
     );
+  }
   if (equalBytes(challenge.arbiter, await client.me())) return;
   const arbiter = await participantName(client, challenge.arbiter);
   throw new InputError(`the arbiter of ${shortId("freq", id)} is ${arbiter}`, advice, "NOT_YOURS");
@@ -158,14 +163,16 @@ async function requireArbiter(client: TaskClient, id: Id<"freq">, { status, chal
 async function examine(client: TaskClient, run: Run, request: Id<"freq">, record: FileRequest) {
   const { isMachineOnly, released, recipient } = record;
   const file = await liveFile(client, record.file);
-  if (isMachineOnly && !(await mayReadFile(client, file)))
+  if (isMachineOnly && !(await mayReadFile(client, file))) {
     return "it is restricted to certified machines, and its owner has not granted you access";
+  }
   try {
     const reason = isMachineOnly ? undefined : ({ kind: "challenge", request } as const);
     const { key } = await fetchFile(client, { file: file.id, reason, save: discardBytes }, run);
     if (key === undefined || !file.record.isDirect) return undefined;
-    if (released === undefined || !equalBytes(released.digest, file.record.digest))
+    if (released === undefined || !equalBytes(released.digest, file.record.digest)) {
       return "its owner has replaced the bytes for which the challenger got a key";
+    }
     // N-860: the owner may have given the right key only to the arbiter.
     const isSame = equalBytes(
       released.encrypted,
@@ -174,8 +181,9 @@ async function examine(client: TaskClient, run: Run, request: Id<"freq">, record
     return isSame ? undefined : "its owner released a wrong key to the challenger";
   } catch (error) {
     if (isFileFault(error)) return error.message;
-    if (error instanceof InputError && error.code === KEY_PENDING)
+    if (error instanceof InputError && error.code === KEY_PENDING) {
       return `${error.message}. Allow the owner time to answer you before you rule`;
+    }
     throw error;
   }
 }

@@ -118,8 +118,9 @@ async function prepareAccess(
     (state) => (isFirst ? feeOfFirstRequest(state, file.record, requester) : undefined),
     { isDenialAbsent: true },
   );
-  if (fee !== undefined || found.kind === "takeLicence")
+  if (fee !== undefined || found.kind === "takeLicence") {
     await confirmAccess(client, file, fee, found.kind === "takeLicence");
+  }
   const licence = found.kind === "licence" ? found.licence : await takeLicence(client, run, found.version);
   return { reason: { kind: "licence", licence, certificate }, recipient, fee };
 }
@@ -135,19 +136,22 @@ async function confirmAccess(
   const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}${design}`;
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
-  if (record.isDirect)
+  if (record.isDirect) {
     notes.push(`You then wait until ${owner} releases the key. Otherwise any fee is refunded.`);
-  if (fee === undefined)
+  }
+  if (fee === undefined) {
     return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
+  }
   const { amount, currency } = fee;
   const value = await client.money(amount, currency);
   const free = (await client.get(balances, { account: await client.me(), currency }))?.free ?? 0;
-  if (free < amount)
+  if (free < amount) {
     throw new InputError(
       `the access fee is ${value}, but you have ${await client.money(free, currency)}`,
       "Add money to your account, then repeat the command.",
       "INSUFFICIENT_FUNDS",
     );
+  }
   notes.push(
     "You pay once, for every format. If the file is unavailable or wrong, you can ask an arbiter for a refund.",
   );
@@ -184,8 +188,9 @@ async function describe(client: TaskClient, { custodian, outcome }: CustodianOut
 
 /** A failure that an arbiter can confirm. */
 export function faultError({ id, record }: FileRef, message: string, code: string, advice = ""): InputError {
-  if (record.attachedTo === undefined)
+  if (record.attachedTo === undefined) {
     return new InputError(message, `${advice}Ask the file's owner to store it again.`, code);
+  }
   return new InputError(message, `${advice}A licence holder can ask an arbiter to check the file.`, code, {
     fix: suggest("dispute.create.file", idToText("file", id)),
   });
@@ -214,9 +219,11 @@ export async function recoverKey(
       `${lines.join("\n")}\nTry again later, or through another node. If the custodians have left, the owner can rekey the file. `,
     );
   }
-  for (const it of outcomes)
-    if (it.outcome.kind === "wrong" || it.outcome.kind === "declined")
+  for (const it of outcomes) {
+    if (it.outcome.kind === "wrong" || it.outcome.kind === "declined") {
       client.warn(await describe(client, it));
+    }
+  }
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
   throw faultError(file, `the shares of ${name} do not form a key`, "FILE_MISMATCH");
@@ -231,7 +238,8 @@ export async function keyFromOwnCopy(
   client: TaskClient,
   file: FileRef,
 ): Promise<EncryptionKeyPair | undefined> {
-  const [me, signingKey] = [await client.me(), await client.publicKey()];
+  const me = await client.me();
+  const signingKey = await client.publicKey();
   for (const copy of (await client.get(fileCustody, file.id))?.ownerCopies ?? []) {
     const holder = await client.get(keys, copy.key);
     const isMine = holder?.kind === "participant" && equalBytes(holder.id, me);

@@ -59,10 +59,12 @@ export async function resolveFile(client: TaskClient, name: FileName): Promise<I
 }
 
 async function resolveSubject(client: TaskClient, { text, isKit, licensee }: FileName): Promise<FileSubject> {
-  if (isKit === true || isIdOf("kit", text))
+  if (isKit === true || isIdOf("kit", text)) {
     return { kind: "kit", id: (await resolve(client, kits, text)).id };
-  if (isIdOf("ordr", text))
+  }
+  if (isIdOf("ordr", text)) {
     return { kind: "version", id: (await resolve(client, orders, text)).record.terms.version };
+  }
   const licensed =
     licensee && !isIdOf("vers", text) ? await licensedVersion(client, text, licensee) : undefined;
   return { kind: "version", id: licensed ?? (await resolve(client, designVersions, text)).id };
@@ -71,9 +73,11 @@ async function resolveSubject(client: TaskClient, { text, isKit, licensee }: Fil
 /** The version with this title that the participant holds licences for. Several such versions are an error. */
 async function licensedVersion(client: TaskClient, title: string, licensee: Id<"acct">) {
   const versions = new Map<string, Id<"vers">>();
-  for (const { record } of await candidates(client, licences, title))
-    if (record.subject.kind === "version" && isUsableLicence(record, licensee, client.now()))
+  for (const { record } of await candidates(client, licences, title)) {
+    if (record.subject.kind === "version" && isUsableLicence(record, licensee, client.now())) {
       versions.set(shortId("vers", record.version), record.version);
+    }
+  }
   if (versions.size <= 1) return [...versions.values()][0];
   throw new InputError(
     `you hold licences for ${versions.size} versions named ${JSON.stringify(title)}`,

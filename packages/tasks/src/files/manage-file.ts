@@ -155,11 +155,12 @@ export const restrictFile = task({
     none: field.flag("No restriction", "Lift the restriction"),
   },
   async execute(client, { file, makers, machines, none }, run) {
-    if ([makers, machines, none].filter(Boolean).length !== 1)
+    if ([makers, machines, none].filter(Boolean).length !== 1) {
       throw new InputError(
         "choose one restriction",
         "Name a standard for makers or for machines, or choose none.",
       );
+    }
     const [standard, kind] = makers ? ([makers, "certificate"] as const) : ([machines, "machine"] as const);
     await run.submitOnly(async () => {
       const subject = await licensedSubjectOf(client, file);
@@ -226,12 +227,13 @@ export const removeFile = task({
     run.submitOnly(async () => {
       const own = await ownFile(client, file);
       const { attachedTo, mediaType, size } = own.record;
-      if (await isPublished(client, own))
+      if (await isPublished(client, own)) {
         throw new InputError(
           `${shortId("file", file)} belongs to a published ${attachedTo?.kind}, so it cannot be removed`,
           "Licence holders and arbiters may still need it. To stop new orders, retire the design or kit.",
           "FILE_IN_USE",
         );
+      }
       await client.confirm({
         title: `Remove ${shortId("file", file)}`,
         lines: [{ label: mediaType, value: formatSize(size) }],
@@ -255,8 +257,9 @@ export async function fileAccessLog(
   const log: LoggedRequest[] = [];
   for await (const it of linkedRecords(client, fileRequests, idToText("file", file), (request) =>
     equalBytes(request.file, file),
-  ))
+  )) {
     log.push(it);
+  }
   return log.sort((a, b) => Number(a.record.at - b.record.at));
 }
 

@@ -15,8 +15,9 @@ export interface HashedFile extends DocumentInput {
 const NONCE_BYTES = 16;
 
 export async function hashFile(file: FileInput): Promise<HashedFile> {
-  if (file.source.size === 0)
+  if (file.source.size === 0) {
     throw new InputError(`${file.name} is empty`, "Check that it is the right file.");
+  }
   return { ...file, digest: await digestOfSource(file.source) };
 }
 
@@ -55,7 +56,8 @@ export async function storeDocuments(
   }
   const access = readers === "public" ? { isPublic: true } : { readers };
   const ids: Id<"file">[] = [];
-  for (const it of documents)
+  for (const it of documents) {
     if (it !== undefined) ids.push((await storeFile(client, { ...it, ...access }, run)).id);
+  }
   return ids;
 }

@@ -37,10 +37,12 @@ export function partnerField(
     control: { kind: "participant", role: undefined, acceptsOutside: true },
     argument: "partner",
     async parse(text, context) {
-      if (text.endsWith(MEMBER_SUFFIX))
+      if (text.endsWith(MEMBER_SUFFIX)) {
         return await lookUpParticipant(context, text.slice(0, -MEMBER_SUFFIX.length));
-      if (text.endsWith(OUTSIDE_SUFFIX))
+      }
+      if (text.endsWith(OUTSIDE_SUFFIX)) {
         return await NAME.kind.parse([text.slice(0, -OUTSIDE_SUFFIX.length)], context);
+      }
       // The answer is saved for a retry, so it omits the confidential name.
       const found = await context.lookUp(label, async () => {
         const member = await findMember(context.client, text);

@@ -97,7 +97,8 @@ async function decryptPartner(key: EncryptionKeyPair, reference: Digest, details
 }
 
 async function keepKey(client: TaskClient, { secret }: EncryptionKeyPair): Promise<void> {
-  const [kept, company] = [client.options.keptPartnerKeys, idToText("acct", await client.me())];
+  const kept = client.options.keptPartnerKeys;
+  const company = idToText("acct", await client.me());
   if (!equalBytes(kept?.get(company) ?? new Uint8Array(), secret)) await kept?.set(company, secret);
 }
 
@@ -222,7 +223,8 @@ export class PartnerList {
     for (const [at, index] of indexes.entries()) {
       const entry = entries[at];
       if (entry === undefined) continue;
-      const [{ reference, details }, number] = [entry, index + 1];
+      const { reference, details } = entry;
+      const number = index + 1;
       const known = key && (await decryptPartner(key, reference, details));
       list.keep({ reference, number, ...(known ?? { name: `Partner ${number}`, contact: "" }) });
     }
@@ -232,15 +234,17 @@ export class PartnerList {
   /** The list as it will be after these operations, which have not executed. Only for showing names. */
   static async after(client: TaskClient, ops: readonly Op[]): Promise<PartnerList> {
     const changes = ops.filter((it) => it.kind === "partner.record");
-    const [stored, [first]] = [await PartnerList.read(client), changes];
+    const stored = await PartnerList.read(client);
+    const [first] = changes;
     const isNew = first !== undefined && stored.all.length === 0 && !client.options.partnerKey;
     const list = isNew
       ? new PartnerList(client, await unlockList(client, first.fingerprint, undefined, first.copies))
       : stored;
     for (const { reference, details } of changes.flatMap((it) => it.partners)) {
       const known = list.key && (await decryptPartner(list.key, reference, details));
-      if (known)
+      if (known) {
         list.keep({ reference, number: list.get(reference)?.number ?? list.all.length + 1, ...known });
+      }
     }
     return list;
   }
@@ -249,11 +253,13 @@ export class PartnerList {
   async sharingNewKey(people?: readonly Id<"acct">[]) {
     const client = this.client;
     const replaces = (await client.get(partnerLists, { company: await client.me() }))?.fingerprint;
-    if (replaces === undefined)
+    if (replaces === undefined) {
       throw new InputError("you have no outside partners", "Add one first.", "NOT_FOUND");
+    }
     // A partner that has lost its name gets a second reference when that name is next used.
-    if (!this.isLocked)
+    if (!this.isLocked) {
       throw new InputError("you can still decrypt your list of partners", "Share it without a new key.");
+    }
     await client.confirm({ title: "Replace the key, and lose all names and contact details", lines: [] });
     return { ...(await new PartnerList(client, newEncryptionKeyPair()).sharing(people)), replaces };
   }
@@ -330,22 +336,26 @@ export class PartnerList {
   /** Submits `changes` as steps of their own, for more partners than one transaction holds. */
   async save(run: Run): Promise<void> {
     const name = storageName([...this.unsaved.keys()]);
-    for (const [at, change] of (await this.changes()).entries())
+    for (const [at, change] of (await this.changes()).entries()) {
       await run.submit(`partners ${name} ${at}`, () => change);
+    }
   }
 
   /** The operation that gives the key to the caller, and to `people` or else its colleagues. */
   async sharing(people?: readonly Id<"acct">[]) {
-    const [client, listKey] = [this.client, this.requireKey()];
-    const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
+    const client = this.client;
+    const listKey = this.requireKey();
+    const company = await client.me();
+    const fingerprint = derive(listKey, "fingerprint");
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
     // The key of a new list is not on the ledger yet.
     await keepKey(client, listKey);
     // A sign-on user reads through the server, and may be unable to list it as a colleague.
     const server = await client.options.partnerKey?.(newEncryptionKeyPair().publicKey);
     const found: Uint8Array[] = [server?.serverKey ?? (await client.publicKey())];
-    for (const person of people ?? (await colleagues(client)))
+    for (const person of people ?? (await colleagues(client))) {
       found.push(...(await signingKeysOf(client, person)));
+    }
     const wanted = [...new Map(found.map((key) => [bytesToHex(key), { company, key }])).values()];
     const stored = await client.getMany(partnerKeys, wanted);
     const copies = wanted

@@ -136,11 +136,12 @@ export async function versionsOf(
 
 async function encryptedFilesOf(client: TaskClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
   const found: FileRef[] = [];
-  for (const version of await versionsOf(client, design))
+  for (const version of await versionsOf(client, design)) {
     for (const { file: id } of (await client.get(attachments, { kind: "version", id: version.id })) ?? []) {
       const record = await client.require(files, id);
       if (record.plainDigest !== undefined) found.push({ id, record });
     }
+  }
   return found;
 }
 
@@ -151,10 +152,12 @@ async function ownEncryptedFiles(client: TaskClient): Promise<readonly FileRef[]
   const linked = linkedRecords(client, files, idToText("acct", me), (it) => {
     return it.status === "LIVE" && it.plainDigest !== undefined;
   });
-  for await (const file of linked)
+  for await (const file of linked) {
     if (equalBytes(await fileOwnerOf(client, file.record), me)) own.set(bytesToKey(file.id), file);
-  for (const design of await findMine(client, designs, (it) => equalBytes(it.owner, me)))
+  }
+  for (const design of await findMine(client, designs, (it) => equalBytes(it.owner, me))) {
     for (const file of await encryptedFilesOf(client, design.id)) own.set(bytesToKey(file.id), file);
+  }
   return [...own.values()].sort((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
 
@@ -237,10 +240,11 @@ export async function prepareKeysForSale(
 /** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
 export async function rekeyBoughtFiles(client: TaskClient, design: Id<"dsgn">): Promise<void> {
   const bought = await encryptedFilesOf(client, design);
-  for (const it of await changeEach(client, bought, (file) => shareKeyAgain(client, file)))
+  for (const it of await changeEach(client, bought, (file) => shareKeyAgain(client, file))) {
     client.warn(
       `You own the design, but could not take over the key of ${it}. Rekey the file later, or ask the seller for the file.`,
     );
+  }
 }
 
 /** The ledger cannot check a seller's copies, so the buyer decrypts each file before it pays. */
@@ -248,12 +252,15 @@ export async function requireReadableFiles(client: TaskClient, design: Id<"dsgn"
   const problems: string[] = [];
   for (const { id, record } of await versionsOf(client, design)) {
     const attached = (await client.get(attachments, { kind: "version", id })) ?? [];
-    if (!attached.some((it) => it.role === "content"))
+    if (!attached.some((it) => it.role === "content")) {
       problems.push(`Version ${record.seq} has no stored design file.`);
+    }
   }
-  for (const file of await encryptedFilesOf(client, design))
-    if ((await verifiedOwnKey(client, file)) === undefined)
+  for (const file of await encryptedFilesOf(client, design)) {
+    if ((await verifiedOwnKey(client, file)) === undefined) {
       problems.push(`The offer gives you no key that decrypts ${shortId("file", file.id)}.`);
+    }
+  }
   if (problems.length === 0) return;
   throw new InputError(
     "you cannot check the design's files before you pay",

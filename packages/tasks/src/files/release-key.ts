@@ -56,12 +56,13 @@ export const releaseFileKey = task({
       });
     // A node can pass a release to the reader and withhold it. An accepted request then stays in the inbox.
     const wasAccepted = isRequestAccepted(record, file.record);
-    if (!wasAccepted)
+    if (!wasAccepted) {
       await run.submit(`accept ${bytesToHex(file.record.digest)}`, async () => {
         await requireAwaited(client, request);
         await confirm();
         return op("file.accept", { request });
       });
+    }
     return await run.submit("release", async () => {
       if (wasAccepted) await confirm();
       const encrypted = encryptReleasedKey(key, bindingOf(client, file), record.recipient);

@@ -94,13 +94,15 @@ export const createFile = task({
       .under("Advanced"),
   },
   async execute(client, { file, isPublic, isDirect, readers = [], mediaType = file.mediaType }, run) {
-    if (isPublic && readers.length > 0)
+    if (isPublic && readers.length > 0) {
       throw new InputError(
         "a public file needs no grants",
         "Either make the file public, or name its readers.",
       );
-    if (isPublic && isDirect)
+    }
+    if (isPublic && isDirect) {
       throw new InputError("a public file has no key to keep", "Choose one of the two.");
+    }
     return await storeFile(client, { ...file, mediaType, isPublic, isDirect, readers }, run);
   },
   report({
@@ -153,11 +155,12 @@ export async function checkStorable(client: TaskClient, file: StoreFileInput): P
 
 function checkSize(name: string, size: number): void {
   if (size === 0) throw new InputError(`${name} is empty`, "Check that it is the right file.");
-  if (size > FILE_BYTES_MAX)
+  if (size > FILE_BYTES_MAX) {
     throw new InputError(
       `${name} needs ${formatSize(size)} of storage, which is above the limit of ${formatSize(FILE_BYTES_MAX)}`,
       "Compress or split the file. Encryption adds 0.03% to its size.",
     );
+  }
 }
 
 /** The bytes of files that the caller may store. */
@@ -202,8 +205,9 @@ async function register(client: TaskClient, run: Run, step: string, upload: Uplo
       return built;
     });
   } catch (error) {
-    if (digest !== undefined && error instanceof TransactionError && isSafeToSignAgain(error.outcome))
+    if (digest !== undefined && error instanceof TransactionError && isSafeToSignAgain(error.outcome)) {
       await client.spool.remove(spoolName(digest));
+    }
     throw error;
   }
 }
@@ -215,23 +219,26 @@ async function registration(client: TaskClient, upload: Upload) {
   const isMachine = (await client.get(keys, await client.publicKey()))?.kind === "machine";
   const kind = isMachine ? "file.registerTelemetry" : "file.register";
   if (!isMachine) await checkQuota(client, name, source.size);
-  if (upload.isPublic === true)
+  if (upload.isPublic === true) {
     return op(kind, { size: source.size, mediaType, digest: plainDigest, encryption: undefined });
+  }
   const custodians = await custodiansFor(client, upload);
   const signingKey = await client.publicKey();
-  if (upload.isDirect && decryptionKeyOf(await unlockKey(client, signingKey)) === undefined)
+  if (upload.isDirect && decryptionKeyOf(await unlockKey(client, signingKey)) === undefined) {
     throw new InputError(
       `your key can only sign, so it could never open ${name}`,
       "Use a key file, or custodians.",
     );
+  }
   const key = newEncryptionKeyPair();
   const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
   const binding = { chainId: client.chainId, registrant: await client.me(), digest };
   const custody = await shareKey(client, key, binding, { ...custodians, owners: [binding.registrant] });
   const ownerCopies = [...custody.ownerCopies];
   // A delegate needs the key for the grants that follow.
-  if (upload.isDirect && client.options.for !== undefined)
+  if (upload.isDirect && client.options.for !== undefined) {
     ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
+  }
   const encryption = { plainDigest, ...custody, ownerCopies };
   const order = upload.evidenceFor;
   if (order !== undefined) return op("file.registerEvidence", { order, size, mediaType, digest, encryption });
@@ -241,7 +248,8 @@ async function registration(client: TaskClient, upload: Upload) {
 /** Encryption is randomised, so an upload can only resume from a saved copy of the ciphertext. */
 async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uint8Array) {
   const { name, source } = upload;
-  const [plain, encrypted] = [client.hasher.createSha256(), client.hasher.createSha256()];
+  const plain = client.hasher.createSha256();
+  const encrypted = client.hasher.createSha256();
   let size = 0;
   const hashPlaintext = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller) {
@@ -263,8 +271,9 @@ async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uin
   try {
     await client.spool.append(temporary, ciphertext());
     checkSize(name, size);
-    if (!equalBytes(plain.digest(), upload.digest))
+    if (!equalBytes(plain.digest(), upload.digest)) {
       throw new InputError(`${name} changed while it was being read`, "Wait until it is saved, then repeat.");
+    }
     const digest = encrypted.digest();
     await client.spool.rename(temporary, spoolName(digest));
     return { digest, size };
@@ -314,8 +323,9 @@ export async function grantAccess(
 ): Promise<void> {
   const me = await client.me();
   const others = new Map(readers.filter((it) => !equalBytes(it, me)).map((it) => [bytesToKey(it), it]));
-  for (const batch of batchesOf([...others.values()]))
+  for (const batch of batchesOf([...others.values()])) {
     await run.submit(`grant ${[file, ...batch].map(bytesToHex).join()}`, () => grantsOf(client, file, batch));
+  }
 }
 
 /** F-13: the grant of a direct file carries its key if the caller has it, so that the reader need not wait. */

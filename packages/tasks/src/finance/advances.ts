@@ -184,12 +184,13 @@ export const consentToChange = task({
         client.require(orders, id),
         client.get(orderProposals, id),
       ]);
-      if (proposal === undefined)
+      if (proposal === undefined) {
         throw new InputError(
           "the order has no pending proposal",
           "Its buyer or maker must first propose a change.",
           "WRONG_STATUS",
         );
+      }
       const { lines, notes = [] } = await describeProposal(client, order, proposal);
       await client.confirm({
         terms: termsDigest(input.advance, proposal),

@@ -78,7 +78,8 @@ async function makeOffer(client: TaskClient, offer: Offer, run: Run) {
     const terms = { amount: offer.amount ?? receivable.amount, price, repayment, hasRecourse };
     const deal = { ...terms, currency: invoice.currency };
     if (repayment !== undefined) await requireFinancier(client, to);
-    const [name, expiry] = [await participantName(client, to), client.after(offer.expires)];
+    const name = await participantName(client, to);
+    const expiry = client.after(offer.expires);
     const until = expiry < invoice.dueAt ? expiry : invoice.dueAt;
     const kept = receivable.amount - terms.amount;
     await client.confirm({
@@ -175,24 +176,24 @@ export const acceptReceivable = task({
     run.submitOnly(async () => {
       const { receivable, invoice } = await readWithInvoice(client, id);
       const { holder: from, amount, currency, offer } = receivable;
-      if (offer === undefined || client.now() > offer.until)
+      if (offer === undefined || client.now() > offer.until) {
         throw new InputError(
           `receivable ${shortId("rcv", id)} is not on offer`,
           "Ask its holder for a new offer.",
           "WRONG_STATUS",
         );
+      }
       const { price, repayment, hasRecourse } = offer;
-      if (maxPrice !== undefined && price > maxPrice)
+      if (maxPrice !== undefined && price > maxPrice) {
         throw new InputError(
           `the price is ${await client.money(price, currency)}, which is above your limit`,
           "Raise the limit, or ask the holder for another offer.",
           "TERMS_CHANGED",
         );
+      }
       await requireFunds(client, price, currency);
-      const [terms, seller] = [
-        { amount, price, repayment, hasRecourse },
-        await participantName(client, from),
-      ];
+      const terms = { amount, price, repayment, hasRecourse };
+      const seller = await participantName(client, from);
       await client.confirm({
         terms: termsDigest(id, from, terms),
         title: `${repayment === undefined ? "Take over" : "Lend against"} ${seller}'s part of ${await describeInvoice(client, invoice)}`,
@@ -279,12 +280,13 @@ export const claimRecourse = task({
     const receipt = await run.submitOnly(async () => {
       const { receivable, invoice } = await readWithInvoice(client, input.receivable);
       const { seller, guaranteed } = firstClaim(receivable);
-      if (seller === undefined)
+      if (seller === undefined) {
         throw new InputError(
           "you have no recourse for this receivable",
           "It was not agreed, or its time has run out. The debtor still owes you the money.",
           "NO_RECOURSE",
         );
+      }
       const name = await participantName(client, seller);
       const term = durationInWords(await client.parameter("repaymentTerm"));
       await client.confirm({

@@ -43,7 +43,8 @@ export function bestMatches<T>(
 
 /** Whether the text is the whole name. A part's number also matches without its revision. */
 export function isExactName(name: string | undefined, text: string): boolean {
-  const [whole, typed] = [name?.toLowerCase(), text.trim().toLowerCase()];
+  const whole = name?.toLowerCase();
+  const typed = text.trim().toLowerCase();
   return typed !== "" && (whole === typed || whole?.startsWith(`${typed}@`) === true);
 }
 

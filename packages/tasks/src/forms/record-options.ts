@@ -84,7 +84,8 @@ async function factsOf(client: TaskClient, kind: string, record: unknown): Promi
       ? await client.get(designs, toId("dsgn", designId)).catch(ignoreDenial)
       : undefined;
   const fields: Readonly<Record<string, unknown>> = { owner: design?.owner, ...terms, ...Object(record) };
-  const [{ left, unit }, { isMe }] = [fields, await viewerOf(client)];
+  const { left, unit } = fields;
+  const { isMe } = await viewerOf(client);
   const deal = dealOf(kind, fields, isMe, await client.businessTime());
   return [
     part?.name || undefined,
@@ -175,10 +176,8 @@ export async function recordOptions(
 ): Promise<readonly PickerOption[]> {
   if (onlyOptions) return bestMatches(await onlyOptions(client), text, (it) => [it.label, it.value]);
   if (entity.idKind === undefined) return [];
-  const [viewer, rows] = [
-    await viewerOf(client),
-    await findRows(client, entity.idKind, text, prefersDesigns),
-  ];
+  const viewer = await viewerOf(client);
+  const rows = await findRows(client, entity.idKind, text, prefersDesigns);
   const offer = async (row: Row) => {
     const id = entityOfId(row.id)?.id;
     const record = id && (await client.get(entity, id));
@@ -198,9 +197,11 @@ export async function recordOptions(
     fitting.map((it) => it.id),
   );
   const steps = new Map<string, string | undefined>();
-  if (takesBatchNumber)
-    for (const it of fitting)
+  if (takesBatchNumber) {
+    for (const it of fitting) {
       steps.set(it.id, await describeSteps(client, toId("lot", it.key), Object(it.proven)));
+    }
+  }
   const optionsFor = async (it: (typeof fitting)[number]): Promise<readonly PickerOption[]> => {
     const namesakes =
       entity.idKind === "lot" && it.name ? fitting.filter(({ name }) => name === it.name) : [it];

@@ -88,13 +88,15 @@ export async function upgradeTiming(
   { start, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
   digest?: Digest,
 ): Promise<Pick<UpgradeAction, "time" | "waivesDelay">> {
-  if (start !== undefined && notice !== undefined)
+  if (start !== undefined && notice !== undefined) {
     throw new InputError("both a time and a period are given", "Leave one of them out.");
+  }
   const { scheduled } = await client.ledgerVersions();
   const isOverdue = scheduled !== undefined && scheduled.time <= client.now();
   const hasTime = (start ?? notice) !== undefined;
-  if (!hasTime && isOverdue && (await isScheduledUpgrade(client, upgrade, digest)))
+  if (!hasTime && isOverdue && (await isScheduledUpgrade(client, upgrade, digest))) {
     return { time: scheduled.time, waivesDelay };
+  }
 
   const delay = await client.parameter("versionDelay");
   const shortest = waivesDelay && WAIVED_NOTICE_MIN < delay ? WAIVED_NOTICE_MIN : delay;
@@ -141,7 +143,8 @@ export async function requireSupport(
 ): Promise<void> {
   const { validators } = await client.api.call(getLedgerVersions);
   const lacking = validators.filter((it) => !supports(it, version, digest));
-  const [count, needed] = [validators.length - lacking.length, quorumOf(validators.length)];
+  const count = validators.length - lacking.length;
+  const needed = quorumOf(validators.length);
   if (count >= needed) return;
   throw new InputError(
     `${count} of ${validators.length} validators are known to support ledger version ${version}, and ${needed} must`,

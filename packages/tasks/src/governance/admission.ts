@@ -41,8 +41,9 @@ export async function supportAction(client: TaskClient, action: Action): Promise
     if (!isOwn && period < VOTING_TIME_MIN && period < halfTerm) continue;
     const { needed, inFavour } = await tallyProposal(client, record);
     const lacksVotes = record.status === "OPEN" || inFavour.length < needed;
-    if (lacksVotes && !isApprovedBy(record, me))
+    if (lacksVotes && !isApprovedBy(record, me)) {
       await voteOnProposal(client, { proposal: id, approves: true });
+    }
     const outcome = await outcomeOf(client, id);
     if (outcome.kind === "done") return outcome;
     if (isOwn || record.closesAt - client.now() >= halfTerm) lasting ??= outcome;
@@ -53,20 +54,22 @@ export async function supportAction(client: TaskClient, action: Action): Promise
 async function outcomeOf(client: TaskClient, proposal: Id<"prop">): Promise<MembershipChange> {
   const record = await waitForProposal(client, proposal);
   if (record.status === "EXECUTED") return { kind: "done" };
-  if (record.status === "OPEN")
+  if (record.status === "OPEN") {
     return { kind: "voting", proposal, tally: await tallyProposal(client, record) };
+  }
   const message = `the proposal ${idToText("prop", proposal)} is ${record.status}`;
   throw new InputError(message, "Repeat the command to open a new proposal.", "WRONG_STATUS");
 }
 
 /** N-514: invite the organisation only if the result is `done`, because the invitation holds the ledger secret. */
 export async function admitOperator(client: TaskClient, request: OperatorRequest): Promise<MembershipChange> {
-  if (request.network !== client.chainId)
+  if (request.network !== client.chainId) {
     throw new InputError(
       `the request is for the network ${request.network}, not ${client.chainId}`,
       `Ask ${request.name} for a new request that names the chain id ${client.chainId}.`,
       "WRONG_CHAIN",
     );
+  }
   const validator = await client.get(validators, request.validatorKey);
   if (validator !== undefined && validator.status !== "LEAVING" && validator.suspendedAt === undefined) {
     const { key } = await client.require(participants, validator.participant);

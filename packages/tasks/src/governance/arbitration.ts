@@ -26,12 +26,15 @@ async function resolveCase(context: FieldContext, text: string): Promise<Arbitra
   const { client } = context;
   const find = <Kind extends IdKind>(kind: Kind, found: () => Promise<{ readonly id: Id<Kind> }>) =>
     lookUpId(context, kind, text, async () => (await found()).id);
-  if (text.startsWith("freq1"))
+  if (text.startsWith("freq1")) {
     return { kind: "challenge", id: await find("freq", () => resolve(client, fileRequests, text)) };
-  if (text.startsWith("core1"))
+  }
+  if (text.startsWith("core1")) {
     return { kind: "core", id: await find("core", () => resolve(client, coreDeposits, text)) };
-  if (text.startsWith("wclm1"))
+  }
+  if (text.startsWith("wclm1")) {
     return { kind: "warranty", id: await find("wclm", () => resolve(client, warrantyClaims, text)) };
+  }
   const contested = () =>
     resolveVersion(client, text, { where: (it) => it.status === "CONTESTED", that: "that is contested" });
   return { kind: "contest", id: await find("vers", contested) };
@@ -79,12 +82,13 @@ export const rejectArbiter = task({
     run.submitOnly(async () => {
       const draw = await requireDraw(client, key);
       const { candidate, respondent, isRejected } = draw;
-      if (candidate === undefined || isRejected || !equalBytes(respondent, await client.me()))
+      if (candidate === undefined || isRejected || !equalBytes(respondent, await client.me())) {
         throw new InputError(
           "there is no draw that you can reject",
           await describeDraw(client, draw),
           "WRONG_STATUS",
         );
+      }
       const notes = ["Another arbiter is drawn, and you cannot reject that one."];
       await client.confirm({
         title: `Reject ${await participantName(client, candidate)} as arbiter`,

@@ -90,11 +90,12 @@ function validatedChainId(genesisJson: Json): string {
 export function parseNetworkFile(json: unknown): NetworkFile {
   requireGenesisFormat(Object(json).genesis);
   const file = fromJson(networkSchema, json);
-  if (isRejection(file))
+  if (isRejection(file)) {
     throw new InputError(
       `this is not a network file (${file})`,
       "Use the file that was combined from all requests, or your invitation. A request is not a network file.",
     );
+  }
   if (file.genesis.body.channel !== undefined) throw invalid("the file holds the genesis of a channel");
   const genesisJson = toJson(genesisSchema, file.genesis);
   const chainId = validatedChainId(genesisJson);
@@ -134,13 +135,15 @@ function firstDuplicate(values: readonly string[]): string | undefined {
 }
 
 function requireCompatible(requests: readonly FounderRequest[], network: string): void {
-  for (const it of requests)
-    if (it.network !== network || isJoining(it))
+  for (const it of requests) {
+    if (it.network !== network || isJoining(it)) {
       throw new InputError(
         `the request of ${it.name} is for ${isJoining(it) ? "the running network" : "the network"} ${it.network}`,
         "All founders must name the same new network in their requests.",
         "WRONG_CHAIN",
       );
+    }
+  }
   const claims = requests.flatMap((it) => [
     `the name ${it.name.toLowerCase()}`,
     ...(hasValidator(it) ? [`the address ${it.address}`] : []),
@@ -151,8 +154,9 @@ function requireCompatible(requests: readonly FounderRequest[], network: string)
     ...it.attests.map((code) => `the attestor of ${code}`),
   ]);
   const duplicate = firstDuplicate(claims);
-  if (duplicate !== undefined)
+  if (duplicate !== undefined) {
     throw new InputError(`the requests have ${duplicate} twice`, "Pass one request from each organisation.");
+  }
 }
 
 /** The draft is incomplete if, for example, a currency has no issuer. */
@@ -162,8 +166,9 @@ export function draftFromRequests(requests: readonly FounderRequest[], plan: Dra
   for (const request of requests.toSorted((a, b) => compareBytes(a.accountKey, b.accountKey))) {
     draft.putParticipant(participantEntryOf(request), request);
     draft.putSignature(request.accountKey, request.proofs.account);
-    if (request.accountRecoveryKey && request.proofs.accountRecovery)
+    if (request.accountRecoveryKey && request.proofs.accountRecovery) {
       draft.putSignature(request.accountRecoveryKey, request.proofs.accountRecovery);
+    }
     if (!hasValidator(request)) continue;
     draft.putValidator(request.validatorKey, request.accountKey, request.encryptionKey);
     draft.putSignature(request.validatorKey, request.proofs.validator);
@@ -190,15 +195,18 @@ function requireOnlyFounders({ genesis: { body }, peers, envelopes }: NetworkFil
     if (defect !== undefined) throw invalid(`the name ${JSON.stringify(name)} ${defect}`);
   }
   // The list omits the fund. Under another name, it would receive the payments that are sent to that name.
-  if (!hasEntry(participants, fundEntryOf(body.name, body.fund)))
+  if (!hasEntry(participants, fundEntryOf(body.name, body.fund))) {
     throw invalid("the name or the details of the community fund were changed");
+  }
   const names = participants.map((it) => nameKey({ hasher: portableHasher }, it.name ?? ""));
   if (firstDuplicate(hex(names)) !== undefined) throw invalid("two participants have the same name");
-  if (!isSameSet(hex(peers.map((it) => it.key)), hex(validators.map((it) => it.key))))
+  if (!isSameSet(hex(peers.map((it) => it.key)), hex(validators.map((it) => it.key)))) {
     throw invalid("the peers are not exactly the validators of the genesis");
+  }
   const recipients = body.secretDigest === undefined ? [] : validators.map((it) => it.encryptionKey);
-  if (!isSameSet(hex(envelopes.map((it) => it.recipient)), hex(recipients)))
+  if (!isSameSet(hex(envelopes.map((it) => it.recipient)), hex(recipients))) {
     throw invalid("the ledger secret is not encrypted to exactly the validators of the genesis");
+  }
 }
 
 /** Only the validator's key signs its entry, so anyone can name this organisation as the operator of another. */
@@ -208,26 +216,30 @@ function requireOwnValidator({ genesis: { body }, peers }: NetworkFile, request:
     throw invalid(`the genesis has a validator in the name of ${request.name}, which requested none`);
   }
   const ownValidator = encode(genesisValidator, validatorEntryOf(request));
-  if (!body.validators.some((it) => equalBytes(encode(genesisValidator, it), ownValidator)))
+  if (!body.validators.some((it) => equalBytes(encode(genesisValidator, it), ownValidator))) {
     throw invalid(`the genesis lacks the validator key of ${request.name}`);
+  }
   const addresses = peers.find((it) => equalBytes(it.key, request.validatorKey))?.addresses ?? [];
-  if (!isSameSet(addresses, [request.address]))
+  if (!isSameSet(addresses, [request.address])) {
     throw invalid(
       `your address in the file is ${addresses.join(", ")}, but you requested ${request.address}`,
     );
+  }
 }
 
 function requireOwnEntry({ genesis: { body } }: NetworkFile, request: FounderRequest): void {
-  if (!hasEntry(body.participants, participantEntryOf(request)))
+  if (!hasEntry(body.participants, participantEntryOf(request))) {
     throw invalid(`the genesis lacks the account key and details that ${request.name} requested`);
+  }
   for (const [office, requested] of [
     ["issuer", request.issues],
     ["attestor", request.attests],
   ] as const) {
     const held = body.currencies.filter((it) => equalBytes(it[office], request.accountKey));
     const codes = held.map((it) => it.code);
-    if (!isSameSet(codes, requested))
+    if (!isSameSet(codes, requested)) {
       throw invalid(`you are the ${office} of [${codes}] in the genesis, but you requested [${requested}]`);
+    }
   }
   const isArbiter = body.arbiters.some((it) => equalBytes(it, request.accountKey));
   if (isArbiter !== request.roles.includes("arbiter")) throw invalid("you are not on the list of arbiters");
@@ -239,12 +251,13 @@ function requireOwnEntry({ genesis: { body } }: NetworkFile, request: FounderReq
  */
 export function checkNetworkFile(file: NetworkFile, request: FounderRequest): void {
   const network = isJoining(request) ? file.chainId : file.genesis.body.name;
-  if (network !== request.network)
+  if (network !== request.network) {
     throw new InputError(
       `the file is for the network ${network}, but your request is for ${request.network}`,
       ADVICE,
       "WRONG_CHAIN",
     );
+  }
   if (isJoining(request)) return;
   requireOnlyFounders(file);
   requireOwnEntry(file, request);

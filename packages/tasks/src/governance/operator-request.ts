@@ -159,30 +159,36 @@ export type OperatorDetails = Omit<OperatorTerms, `${string}Key`>;
 export function checkOperatorDetails<T extends FounderDetails & { readonly address?: string | undefined }>(
   input: T,
 ): T {
-  if (isRejection(fromJson(chainName, networkNameOf(input))))
+  if (isRejection(fromJson(chainName, networkNameOf(input)))) {
     throw new InputError(
       `invalid network ${JSON.stringify(input.network)}`,
       "Name a new network with 3 to 32 lowercase letters, digits and hyphens, or a running one with its chain id.",
     );
-  for (const field of ["legalId", "roles", "issues", "attests", "address"] as const)
-    if (input[field] !== undefined && isRejection(fromJson<unknown>(requestFields[field], input[field])))
+  }
+  for (const field of ["legalId", "roles", "issues", "attests", "address"] as const) {
+    if (input[field] !== undefined && isRejection(fromJson<unknown>(requestFields[field], input[field]))) {
       throw new InputError(`invalid ${field} ${JSON.stringify(input[field])}`, "Check the value.");
-  if (isJoining(input) && input.address === undefined)
+    }
+  }
+  if (isJoining(input) && input.address === undefined) {
     throw new InputError(
       "a request to join a running network needs a validator",
       "To take part without one, apply to one of its registrars.",
     );
-  if (isJoining(input) && input.roles.length + input.issues.length + input.attests.length > 0)
+  }
+  if (isJoining(input) && input.roles.length + input.issues.length + input.attests.length > 0) {
     throw new InputError(
       "a request to join a running network cannot ask for roles or currencies",
       "Leave them out. A registrar or a proposal can grant them after you have joined.",
     );
+  }
   const selfAttested = input.issues.find((it) => input.attests.includes(it));
-  if (selfAttested !== undefined)
+  if (selfAttested !== undefined) {
     throw new InputError(
       `${input.name} cannot both issue and attest ${selfAttested}`,
       "Keep one of the two offices. A founder that is another legal entity must hold the other.",
     );
+  }
   return { ...input, ...checkProfile(input) };
 }
 
@@ -250,8 +256,9 @@ function requireSigned(source: string, signed: readonly Signed[]): void {
     if (
       proof === undefined ||
       !portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof })
-    )
+    ) {
       throw new InputError(`${source} was changed after it was signed`, ADVICE, "POSSESSION_UNPROVEN");
+    }
   }
 }
 

@@ -57,8 +57,9 @@ export async function parameterAction(
   const advice = "The list of parameters shows each name and its bounds.";
   if (typeof parsed === "string") throw new InputError(parsed, advice);
   const { number, by } = parameterOf(parsed.name);
-  if (by === "genesis")
+  if (by === "genesis") {
     throw new InputError(`${parsed.name} is fixed by the genesis`, advice, "PARAMETER_NOT_SETTABLE");
+  }
   return by === "fundBps"
     ? { kind: "fundBps", bps: Number(parsed.value.value) }
     : { kind: "params.set", parameter: number, value: parsed.value };

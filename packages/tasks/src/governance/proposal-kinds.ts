@@ -450,11 +450,12 @@ export const proposeVersion = proposalTask({
   },
   action: async ({ version, allowUnsupported, ...input }, client) => {
     const { active } = await client.ledgerVersions();
-    if (version !== active + 1)
+    if (version !== active + 1) {
       throw new InputError(
         `the chain runs ledger version ${active}, so it cannot activate version ${version}`,
         `Propose version ${active + 1}. A chain is upgraded one version at a time.`,
       );
+    }
 
     const upgrade = { kind: "ledger", version } as const;
     const digest = input.digest ?? (await defaultDigest(client, version));

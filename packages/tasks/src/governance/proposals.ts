@@ -107,8 +107,9 @@ export async function listProposals(client: TaskClient): Promise<readonly Found<
     after = page.next;
     if (after === undefined) break;
   }
-  if (after !== undefined)
+  if (after !== undefined) {
     client.warn(`Only ${all.length} proposals were read, but the node has more. Find the others by id.`);
+  }
   return all.sort((a, b) => Number(b.record.openedAt - a.record.openedAt));
 }
 
@@ -124,10 +125,11 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
   }
   const pending = matches.filter((it) => isPendingProposal(it.record));
   const [found] = [...pending, ...matches];
-  if (found === undefined)
+  if (found === undefined) {
     throw new InputError(`no proposal is about ${JSON.stringify(text)}`, "", "NOT_FOUND", {
       fix: suggest("governance.proposal.list"),
     });
+  }
   if (pending.length <= 1) return found;
   const choices = await Promise.all(
     pending.map(
@@ -185,13 +187,14 @@ export async function submitProposal(
       const pending = (await rivalProposals(client, action)).find(
         ({ record }) => record.action.kind === action.kind && equalBytes(record.proposer, me),
       )?.id;
-      if (pending !== undefined)
+      if (pending !== undefined) {
         throw new InputError(
           "your proposal of this kind is already pending for this subject",
           `The validators must first decide on ${idToText("prop", pending)}.`,
           "DUPLICATE",
           { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
         );
+      }
       // The period stays below the limit, in case this clock is ahead of the validators' clocks.
       const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
       const closesAt = client.after(votingPeriod ?? Duration.of(longest));

@@ -66,7 +66,7 @@ async function requireNewVote(
     throw new InputError(message, "A member's vote cannot be changed.", "DUPLICATE");
   }
   const me = await client.me();
-  if (record.votes.some((it) => equalBytes(it.participant, me) && it.approves === approves))
+  if (record.votes.some((it) => equalBytes(it.participant, me) && it.approves === approves)) {
     throw new InputError(
       `you have already voted ${approves ? "for" : "against"} this proposal`,
       approves
@@ -74,6 +74,7 @@ async function requireNewVote(
         : "To change it, vote yes.",
       "DUPLICATE",
     );
+  }
 }
 
 export const voteOnProposal = task({
@@ -113,12 +114,13 @@ export const voteOnProposal = task({
   execute: (client, { proposal, approves, asMember }, run) =>
     run.submitOnly(async () => {
       const record = await client.require(proposals, proposal);
-      if (!isPendingProposal(record))
+      if (!isPendingProposal(record)) {
         throw new InputError(
           `the proposal is ${record.status}, so voting has ended`,
           "A validator's operator can open a new proposal.",
           "WRONG_STATUS",
         );
+      }
       if (!actionRuleOf(record.action).veto) await requireVoter(client);
       const isMemberVote = asMember || !(await isVoter(client));
       await requireNewVote(client, proposal, record, { approves, isMemberVote });

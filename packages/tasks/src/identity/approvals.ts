@@ -57,8 +57,9 @@ async function clientFor(client: TaskClient, company: Id<"acct">): Promise<TaskC
 /** A request records only its effects on goods. Other reasons follow from its operations and the requester's roles. */
 export function reasonFor(request: ApprovalRequest, roles?: readonly StaffRole[]): string {
   const { cost, effects = [] } = request;
-  if (effects.length > 0)
+  if (effects.length > 0) {
     return printable(`No order or approved bill covers: ${effects.map(effectText).join(", ")}`);
+  }
   const mayLackRole = operationsOf(request)?.some(({ kind }) => {
     const rights = registry.operation(kind).rights;
     return roles ? staffAccess(roles, rights) !== "alone" : rights.withApproval !== undefined;
@@ -109,7 +110,8 @@ async function requesterLines(client: TaskClient, request: ApprovalRequest): Pro
 /** A request in plain words. */
 export async function describeApproval(reader: TaskClient, request: ApprovalRequest): Promise<Summary> {
   const { company, cost } = request;
-  const [client, ops] = [await clientFor(reader, company), operationsOf(request) ?? []];
+  const client = await clientFor(reader, company);
+  const ops = operationsOf(request) ?? [];
   const steps = await describeOperations(client, await withBatchCounts(client, ops), { checksMarks: true });
   const [first, ...others] = steps;
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
@@ -160,8 +162,9 @@ export const approveRequest = task({
     run.submitOnly(async () => {
       const request = await client.require(approvalRequests, approval);
       const ops = operationsOf(request);
-      if (ops === undefined)
+      if (ops === undefined) {
         throw new InputError("the request has no valid operations", "Reject it.", "APPROVAL_MISMATCH");
+      }
       const obstacle = await missingGrant(client, { id: approval, record: request });
       if (obstacle !== undefined) throw obstacle;
       await client.confirm(await describeApproval(client, request));

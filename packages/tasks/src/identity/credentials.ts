@@ -28,12 +28,13 @@ export const createCredential = task({
   },
   async execute(client, { subject, document, type, validFor }, run) {
     const issuer = await client.require(participants, await client.me());
-    if (!CREDENTIAL_ISSUER_ROLES.some((role) => hasRole(issuer, role, client.now())))
+    if (!CREDENTIAL_ISSUER_ROLES.some((role) => hasRole(issuer, role, client.now()))) {
       throw new InputError(
         "you may not issue credentials",
         `Act as a participant with one of these roles: ${CREDENTIAL_ISSUER_ROLES.join(", ")}.`,
         "ROLE_MISSING",
       );
+    }
     const { id: file, digest } = await storeFile(client, { ...document, readers: [subject] }, run);
     const receipt = await run.submit(
       "issue",

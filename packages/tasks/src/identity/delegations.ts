@@ -26,10 +26,11 @@ export const createDelegation = task({
   async execute(client, { to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
       const name = await participantName(client, to);
-      if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
+      if ((await client.get(delegations, { from: await client.me(), to })) !== undefined) {
         throw new InputError(`${name} already has a delegation from you`, "End it first.", "DUPLICATE", {
           fix: suggest("participant.delegation.revoke", idToText("acct", to)),
         });
+      }
       const scope = await buildScope(client, input, "delegation");
       await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
       return op("delegation.offer", { to, ...scope });
@@ -59,12 +60,13 @@ export const acceptDelegation = task({
     run.submitOnly(async () => {
       const offered = await client.get(delegations, { from, to: await client.me() });
       const name = await participantName(client, from);
-      if (offered === undefined)
+      if (offered === undefined) {
         throw new InputError(
           `${name} has offered you no delegation`,
           `Ask ${name} to create one.`,
           "NOT_FOUND",
         );
+      }
       const notes = [`While it lasts, you are not independent of ${name}.`];
       await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
       return op("delegation.accept", { from, delegation: offered.id });
@@ -83,8 +85,9 @@ export async function provenDelegation(
   const wasListed = await isListed();
   const record = await client.get(delegations, pair);
   // The delegation may have ended between the reads.
-  if (record === undefined && wasListed && (await isListed()))
+  if (record === undefined && wasListed && (await isListed())) {
     throw new ClientError("UNPROVEN", delegations.name, "a listed delegation is missing");
+  }
   return record;
 }
 

@@ -22,11 +22,12 @@ export const enableNotifications = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const registrar = input.registrar ?? (await client.require(participants, await client.me())).registrar;
-      if (registrar === undefined)
+      if (registrar === undefined) {
         throw new InputError(
           "your account has no registrar",
           "Name a registrar that has your email address.",
         );
+      }
       return op("notification.set", { registrar });
     }),
   report: "You get an email when something waits for you.",

@@ -98,12 +98,14 @@ export const rotateKey = task({
     });
     // Read again, because a thief can add a delegate until the rotation executes.
     const rotated = await client.require(participants, me);
-    for (const delegate of rotated.delegates)
+    for (const delegate of rotated.delegates) {
       client.warn(
         `${await participantName(client, delegate)} can still act for you. Revoke the delegation if you did not grant it.`,
       );
-    if (rotated.staffGeneration !== undefined && !isRecovery && !endDelegations)
+    }
+    if (rotated.staffGeneration !== undefined && !isRecovery && !endDelegations) {
       client.warn("Your staff can still act for you. If the old key was stolen, remove them all.");
+    }
     // Only a verified participant can register machines.
     if (rotated.memberSince !== undefined) client.warn(MACHINES_KEEP_KEYS);
     client.warn(OLD_KEY_OPENS_FILES);
@@ -186,10 +188,8 @@ export const recoverAccount = task({
         : op("participant.recoverSecond", { participant, key });
     }),
   async report({ client, input: { request } }) {
-    const [{ recovery }, participant] = [
-      await client.require(participants, request.participant),
-      idToText("acct", request.participant),
-    ];
+    const { recovery } = await client.require(participants, request.participant);
+    const participant = idToText("acct", request.participant);
     const isConfirmed = recovery?.second !== undefined;
     const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
@@ -221,13 +221,14 @@ export const objectToKeyChange = task({
   execute: (client, _, run) =>
     run.submitOnly(async () => {
       const { recovery, pendingRecoveryKey } = await client.require(participants, await client.me());
-      if (recovery === undefined && pendingRecoveryKey === undefined)
+      if (recovery === undefined && pendingRecoveryKey === undefined) {
         throw new InputError(
           "no recovery or new recovery key is pending",
           "If your key was stolen, replace it.",
           "WRONG_STATUS",
           { fix: suggest("participant.rotate") },
         );
+      }
       return op("participant.object", { to: recovery === undefined ? "recoveryKey" : "recovery" });
     }),
   async report({ client }) {

@@ -48,10 +48,8 @@ async function confirmRoles(
   verb: "grant" | "revoke",
 ) {
   requireTradingRoles(roles, verb);
-  const [record, name] = [
-    await client.require(participants, participant),
-    await participantName(client, participant),
-  ];
+  const record = await client.require(participants, participant);
+  const name = await participantName(client, participant);
   const isGrant = verb === "grant";
   // L-101: the participant's own registrar can replace another registrar's grant.
   const me = await client.me();
@@ -62,13 +60,14 @@ async function confirmRoles(
       ? hasRole({ ...record, roles: kept }, role, client.now())
       : !record.roles.some((it) => it.role === role),
   );
-  if (wrong !== undefined)
+  if (wrong !== undefined) {
     throw new InputError(
       `${name} ${isGrant ? "already has" : "does not have"} the role ${wrong}`,
       "",
       isGrant ? "DUPLICATE" : "ROLE_MISSING",
       { fix: suggest("participant.show", idToText("acct", participant)) },
     );
+  }
   await client.confirm({
     title: `Change the roles of ${name}`,
     lines: [{ label: isGrant ? "Grant" : "Revoke", value: roles.join(", ") }],

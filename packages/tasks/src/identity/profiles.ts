@@ -105,8 +105,9 @@ export async function validCertificates(
     (it) => equalBytes(it.subject.id, subject.id) && it.verdict === "PASS",
   );
   const checked = passed.map(async ({ id, record }) => {
-    if ((await withProvenState(client, (state) => certificateStatus(state, id, client.now()))) !== "VALID")
+    if ((await withProvenState(client, (state) => certificateStatus(state, id, client.now()))) !== "VALID") {
       return [];
+    }
     const { code } = await client.require(standards, record.standard);
     return [{ id: idToText("cert", id), standard: code, scope, issuer: record.issuer }];
   });

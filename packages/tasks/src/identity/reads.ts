@@ -212,21 +212,21 @@ export const showApprovals = read({
   isLocal: true,
   input: {},
   async load(client) {
-    const [me, employers] = [await client.me(), await listEmployers(client)];
+    const me = await client.me();
+    const employers = await listEmployers(client);
     const companies = [
       { company: me, mayDecide: true },
       ...employers.map(({ company, staff }) => ({ company, mayDecide: staff.roles.includes("approver") })),
     ];
     const requests: ListedRequest[] = [];
-    for (const { company, mayDecide } of companies)
+    for (const { company, mayDecide } of companies) {
       for (const { id, record } of await pendingApprovals(client, company)) {
         const isOwn = equalBytes(record.requester, me);
-        const [summary, obstacle] = [
-          await describeApproval(client, record),
-          await missingGrant(client, { id, record }),
-        ];
+        const summary = await describeApproval(client, record);
+        const obstacle = await missingGrant(client, { id, record });
         requests.push({ id, record, mayDecide, isOwn, summary, obstacle });
       }
+    }
     return requests;
   },
   isProven: true,

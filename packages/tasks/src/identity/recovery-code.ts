@@ -27,11 +27,12 @@ export async function checkRecoveryCode(client: TaskClient, id: Id<"acct">, code
   const { recoveryCode, recoveryKey } = await client.require(participants, id);
   const { publicKey } = signerOfCode(code);
   if (recoveryCode !== undefined && equalBytes(recoveryCode, publicKey)) return;
-  if (recoveryKey !== undefined && equalBytes(recoveryKey, publicKey))
+  if (recoveryKey !== undefined && equalBytes(recoveryKey, publicKey)) {
     throw new InputError(
       "this code is the account's recovery key, so you need no registrar",
       "Enter it in `touchmark key import recovery -`, and then run `touchmark participant rotate --as recovery --key NAME`.",
     );
+  }
   throw new InputError(
     "the ledger does not have this recovery code for the account",
     "Check the code. If it is the one that you got last, ask your registrar.",

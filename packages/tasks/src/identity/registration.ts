@@ -79,7 +79,8 @@ type Profile = Pick<RegistrationInput, "name" | "country">;
 
 /** Returns the name and the country in their stored form. */
 export function checkProfile(input: Profile): Profile {
-  const [name, country] = [input.name.trim(), input.country.toUpperCase()];
+  const name = input.name.trim();
+  const country = input.country.toUpperCase();
   requireLength("name", name, NAME_BYTES_MAX);
   requireClearName(name);
   if (/^[A-Z]{2}$/.test(country)) return { name, country };
@@ -91,8 +92,9 @@ export function checkProfile(input: Profile): Profile {
 
 function requireLength(label: string, value: string, max: number): void {
   const { length } = utf8ToBytes(value);
-  if (length === 0 || length > max)
+  if (length === 0 || length > max) {
     throw new InputError(`the ${label} has ${length} bytes`, `Use 1 to ${max} bytes.`);
+  }
 }
 
 /** The registrars that a node lists. `requestRegistration` proves the role of the chosen one. */
@@ -156,10 +158,11 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
     return op("participant.register", { key, proof, legalDigest, name, country, recovery });
   });
   const { participant } = registered.event("participant.registered");
-  if (roles.length > 0)
+  if (roles.length > 0) {
     await run.submit("grant", () =>
       roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
     );
+  }
   return { participant };
 }
 
@@ -208,11 +211,12 @@ export function nameDefectOf(name: string): string | undefined {
 
 function requireClearName(name: string): void {
   const defect = nameDefectOf(name);
-  if (defect !== undefined)
+  if (defect !== undefined) {
     throw new InputError(
       `the name ${JSON.stringify(name)} ${defect}`,
       "It could be mistaken for another participant. The applicant must choose another name.",
     );
+  }
 }
 
 /** I-14: whether a verified participant has, or has had, this name. */
@@ -228,25 +232,28 @@ async function checkApproval(client: TaskClient, input: Approval): Promise<void>
   requireClearName(name);
   const me = await client.me();
   await requireRegistrar(client, me);
-  if (!equalBytes(me, registrar))
+  if (!equalBytes(me, registrar)) {
     throw new InputError(
       `the request is addressed to ${await participantName(client, registrar)}`,
       `Pass it on, or ask the applicant to choose you (${shortId("acct", me)}) as the registrar.`,
       "NOT_YOURS",
     );
+  }
   // The registrar recomputes the digest. Otherwise one legal entity could register two accounts that count as independent.
   const expected = input.legalDigest ?? (legalId === undefined ? undefined : legalDigestOf(country, legalId));
-  if (expected === undefined || !equalBytes(expected, request.legalDigest))
+  if (expected === undefined || !equalBytes(expected, request.legalDigest)) {
     throw new InputError(
       "the request's legal digest does not match its register number or document",
       "If the applicant used a document, supply the same file as the legal document. Otherwise ask for a new request.",
       "DIGEST_MISMATCH",
     );
+  }
   await requireUnusedKey(client, request.key);
-  if (input.allowsSameName !== true && (await isNameTaken(client, name)))
+  if (input.allowsSameName !== true && (await isNameTaken(client, name))) {
     throw new InputError(
       `a participant named ${JSON.stringify(name)} already exists`,
       "Ask the applicant to choose another name. If you allow the same name, neither participant can be found by name again.",
       "DUPLICATE",
     );
+  }
 }

@@ -29,8 +29,9 @@ async function parseLimit(text: string, { client }: FieldContext) {
 /** A scope can list records of any kind, so a name would not say where to look. */
 function parseAnyId(text: string): Uint8Array {
   const parsed = fromBech32m(text);
-  if (isRejection(parsed))
+  if (isRejection(parsed)) {
     throw new InputError(`invalid id ${JSON.stringify(text)}`, "Use a full id, such as ordr1….");
+  }
   return parsed.bytes;
 }
 
@@ -83,12 +84,13 @@ function delegableOperations(name: string, via: "session" | "delegation"): reado
   const named =
     ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
   const allowed = named.filter(({ by = DEFAULT_VIA }) => by.includes(via));
-  if (allowed.length === 0)
+  if (allowed.length === 0) {
     throw new InputError(
       `a ${via} cannot cover ${name}`,
       "Leave it out, and send it with your own key.",
       "NOT_PERMITTED",
     );
+  }
   return allowed.map((it) => it.number);
 }
 
@@ -99,11 +101,12 @@ export async function buildScope(
 ): Promise<Scope> {
   const { operations, objects, limits = [], validFor } = input;
   const max = await client.parameter("sessionMax");
-  if (client.timeUntil(validFor) > max)
+  if (client.timeUntil(validFor) > max) {
     throw new InputError(
       `${durationToText(client.timeUntil(validFor))} is too long`,
       `This network allows at most ${durationToText(max)}.`,
     );
+  }
   // The longest period stays below the limit, in case this clock is ahead of the validators' clocks.
   const longest = Duration.of(max - PARAMETERS.skew.max);
   return {

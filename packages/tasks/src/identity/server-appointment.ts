@@ -59,8 +59,9 @@ export const appointServer = task({
     const { key, proof } = request;
     await run.submitOnly(async () => {
       verifyKeyRequest(client, request);
-      if (!equalBytes(request.participant, await client.me()))
+      if (!equalBytes(request.participant, await client.me())) {
         throw new InputError("the request is for another company", "Use that company's key.");
+      }
       const old = await findServer(client, key);
       if (old === undefined && (await client.get(keys, key)) !== undefined) throw unusableKey();
       const bounds = input.mayGrant ?? input.people ?? input.cap ?? old?.staff.administers;

@@ -29,11 +29,12 @@ export const createSession = task({
   },
   async execute(client, { signer, mayRead, operations = [], ...input }, run) {
     const { publicKey: key } = signer;
-    if (operations.length === 0 && !mayRead)
+    if (operations.length === 0 && !mayRead) {
       throw new InputError(
         "the session would not be allowed to do anything",
         "Allow an operation, reading, or both.",
       );
+    }
     const receipt = await run.submitOnly(async () => {
       await requireUnusedKey(client, key);
       const scope = await buildScope(client, { ...input, operations }, "session");

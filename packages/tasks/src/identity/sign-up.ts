@@ -84,8 +84,9 @@ export async function confirmEmail(
 /** Checks only the format of the code. */
 export function confirmationOf(sent: SentCode, entry: string): EmailConfirmation {
   const code = entry.replaceAll(/\s/g, "");
-  if (code.length !== CODE_DIGITS || /\D/.test(code))
+  if (code.length !== CODE_DIGITS || /\D/.test(code)) {
     throw new InputError(`the code has ${CODE_DIGITS} digits`, "Copy it from the email.", "CODE_INVALID");
+  }
   return { ...sent, code };
 }
 
@@ -103,11 +104,12 @@ export async function checkSignUp(client: TaskClient, profile: SignUpProfile): P
   const { name } = checkProfile(profile);
   if (profile.business === undefined) return;
   requireTradingRoles(profile.business.roles, "grant");
-  if (await isNameTaken(client, name))
+  if (await isNameTaken(client, name)) {
     throw new InputError(
       `a participant named ${JSON.stringify(name)} already exists`,
       "Choose another name.",
     );
+  }
 }
 
 interface SignUpInput extends SignUpProfile {
@@ -122,7 +124,8 @@ interface SignUpInput extends SignUpProfile {
 
 async function detailsOf(client: TaskClient, input: SignUpInput): Promise<ApplicantDetails> {
   const { business, signer, server, confirmation } = input;
-  const [{ name, country }, registrar] = [checkProfile(input), server.participant];
+  const { name, country } = checkProfile(input);
+  const registrar = server.participant;
   if (business !== undefined) {
     const legalId = business.legalId ?? name;
     const request = { name, country, legal: legalId, registrar, signer: () => Promise.resolve(signer) };
@@ -151,8 +154,9 @@ export async function signUp(client: TaskClient, input: SignUpInput): Promise<Id
   for (let reads = 0; account !== undefined && reads < ACCOUNT_READS_MAX; reads++) {
     const holder = await client.holderOf(signer.publicKey);
     // The server could have registered a code of its own.
-    if (holder && recoveryCode && details.kind === "customer")
+    if (holder && recoveryCode && details.kind === "customer") {
       await checkRecoveryCode(client, holder, recoveryCode);
+    }
     if (holder !== undefined) return holder;
     await client.sleep(ACCOUNT_READ_PAUSE_MS);
   }

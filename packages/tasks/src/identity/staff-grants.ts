@@ -19,8 +19,9 @@ function parseGrant(text: string): readonly StaffGrant[] {
   if (text === NONE) return [];
   const [name, limit, ...rest] = text.split("=");
   const effect = GOODS_EFFECTS.find((it) => NAMES[it] === name?.trim());
-  if (effect === undefined || rest.length > 0)
+  if (effect === undefined || rest.length > 0) {
     throw new InputError(`invalid effect ${JSON.stringify(text)}`, `Expected ${CHOICES}.`);
+  }
   if (limit === undefined) return [{ effect, daily: undefined }];
   const measurement = parseMeasurement(limit);
   const unit = partUnitOf(measurement.unit);

@@ -189,21 +189,24 @@ export async function confirmStaffTerms(
 ) {
   const money = async (amount: Amount | undefined, kept: StaffTerms["limit"]) =>
     amount === undefined ? kept : { amount, currency: (await client.currency(input.currency)).code };
-  const [roles, old] = [[...new Set(input.roles)], before?.administers];
+  const roles = [...new Set(input.roles)];
+  const old = before?.administers;
   const { period, mayGrant = old?.roles, people: peopleMax = old?.peopleMax } = input;
   let administers: StaffTerms["administers"];
   if (roles.includes("administrator")) {
-    if (mayGrant === undefined || peopleMax === undefined)
+    if (mayGrant === undefined || peopleMax === undefined) {
       throw new InputError(
         "an administrator needs bounds",
         "Give the roles that it may grant, and the number of people.",
       );
+    }
     administers = { roles: [...new Set(mayGrant)], peopleMax, cap: await money(input.cap, old?.cap) };
-  } else if ((input.mayGrant ?? input.people ?? input.cap) !== undefined)
+  } else if ((input.mayGrant ?? input.people ?? input.cap) !== undefined) {
     throw new InputError(
       "only an administrator has bounds",
       "Add the role administrator, or leave them out.",
     );
+  }
   const terms = {
     roles,
     limit: await money(input.limit, before?.limit),
@@ -255,8 +258,9 @@ export const acceptStaffInvitation = task({
     run.submitOnly(async () => {
       const invitation = await staffMember(client, company, await client.me());
       const name = await participantName(client, company);
-      if (invitation === undefined)
+      if (invitation === undefined) {
         throw new InputError(`${name} has not invited you`, `Ask ${name} for an invitation.`, "NOT_FOUND");
+      }
       await client.confirm({
         title: `Work for ${name}`,
         lines: await describeStaff(client, invitation.staff),
@@ -325,14 +329,13 @@ export const changeStaff = task({
   },
   async execute(client, { member: to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
-      const [old, name] = [
-        await staffMember(client, await client.me(), to),
-        await participantName(client, to),
-      ];
-      if (old === undefined)
+      const old = await staffMember(client, await client.me(), to);
+      const name = await participantName(client, to);
+      if (old === undefined) {
         throw new InputError(`${name} is not on your staff`, "Check the name.", "NOT_FOUND", {
           fix: suggest("participant.staff.list"),
         });
+      }
       const { roles = old.staff.roles, period = old.staff.period, validFor = { at: old.until } } = input;
       const notes = old.staff.administers && !roles.includes("administrator") ? [APPOINTEES_END] : [];
       const values = { ...input, roles, period, validFor };

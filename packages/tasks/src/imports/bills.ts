@@ -72,8 +72,9 @@ function substituteNames(row: Row) {
 function inputOf(row: Row, name: string, input: FoundPart, parts: OwnParts): Id<"vers"> {
   requireLive(row, name, input);
   if (equalBytes(input.version, parts.named(row).version)) row.fail(name, "a part cannot contain itself");
-  if (input.unit !== parts.named(row, "component").unit)
+  if (input.unit !== parts.named(row, "component").unit) {
     row.fail(name, "a substitute must have the same unit as its component");
+  }
   return input.version;
 }
 
@@ -92,7 +93,8 @@ function boundIn(row: Row, name: string, unit: string): string {
 }
 
 function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
-  const [{ unit }, component] = [parts.named(row), parts.named(row, "component")];
+  const { unit } = parts.named(row);
+  const component = parts.named(row, "component");
   const version = inputOf(row, "component", component, parts);
   const names = substituteNames(row) ?? row.fail("substitutes", TOO_MANY_SUBSTITUTES);
   const listed = names.map((it) => inputOf(row, "substitutes", parts.named(row, "substitutes", it), parts));
@@ -117,13 +119,15 @@ function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
     row.parse(it, () => boundIn(row, it, component.unit)),
   );
   const { min, max, per } = row.parse("quantity", () => boundsOf(range, component.unit, output));
-  if (!Quantity.is(min) || !Quantity.is(max) || !Quantity.is(per))
+  if (!Quantity.is(min) || !Quantity.is(max) || !Quantity.is(per)) {
     row.fail("quantity", "the quantity has too many digits");
+  }
   if (min > max) row.fail("max", "the maximum is less than the quantity");
   if (max === 0) row.fail("quantity", "the quantity is zero");
   const isInstalled = row.flag("installed");
-  if (isInstalled && (per !== 1 || unit !== "pcs" || component.unit !== "pcs"))
+  if (isInstalled && (per !== 1 || unit !== "pcs" || component.unit !== "pcs")) {
     row.fail("installed", "only whole pieces can be installed, and only in one piece");
+  }
   return {
     item: { kind: "version", version, substitutes },
     min,
@@ -150,8 +154,9 @@ function mergeLines<T extends { readonly line: BillLine; readonly row?: Row }>(
       group.reduce((sum, it) => sum + it.line[bound], 0),
     );
     if (!Quantity.is(min) || !Quantity.is(max)) return group;
-    for (const { row } of group.slice(1))
+    for (const { row } of group.slice(1)) {
       row?.note("component", "the bill repeats this component, so its quantities are added up");
+    }
     return [{ ...group[0], line: { ...group[0].line, min, max } }];
   });
 }
@@ -184,13 +189,15 @@ function findDifference(lines: BillLines, known: BillLines) {
 }
 
 function billChange(first: Row, rows: readonly Row[], version: Id<"vers">, lines: BillLines): Change {
-  if (lines.length > BILL_LINES_MAX || lines.map(keyOf).join("").length > billLines.maxBytes)
+  if (lines.length > BILL_LINES_MAX || lines.map(keyOf).join("").length > billLines.maxBytes) {
     first.fail(
       "part",
       `the bill has ${lines.length} different lines, and the limit is ${BILL_LINES_MAX} lines or ${billLines.maxBytes} bytes. Group some parts into a subassembly.`,
     );
-  if (lines.reduce((sum, it) => sum + (it.isInstalled ? it.max : 0), 0) > BILL_PARTS_MAX)
+  }
+  if (lines.reduce((sum, it) => sum + (it.isInstalled ? it.max : 0), 0) > BILL_PARTS_MAX) {
     first.fail("installed", `a bill has at most ${BILL_PARTS_MAX} installed pieces`);
+  }
   const cost = { stateBytes: 80, eventBytes: 55, quotaUnits: 1 + lines.length / 5 };
   return { rows, op: op("part.setBill", { version, lines }), cost };
 }
@@ -201,7 +208,8 @@ async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnPar
   const groups = groupsOf(rows, (it) => parts.keyOf(it));
   const found = await checkEach(groups, (group) => ({ group, ...parts.named(group[0]) }));
   const versions = found.map((it) => (it.isNew ? undefined : it.version));
-  const [stored, fixed] = [await follow(client, bills, versions), await follow(client, fixedBills, versions)];
+  const stored = await follow(client, bills, versions);
+  const fixed = await follow(client, fixedBills, versions);
   return found.map((it, at) => ({
     ...it,
     known: stored[at]?.lines ?? [],
@@ -228,11 +236,12 @@ async function planBills(
   const changes = await checkEach(found, async ({ group, version, known, isFixed, isUnapproved }) => {
     const [first] = group;
     const listed = await checkEach(group, (row) => {
-      if (row.raw("bill") !== first.raw("bill"))
+      if (row.raw("bill") !== first.raw("bill")) {
         row.fail(
           "bill",
           `row ${first.number} starts another bill of this part. Keep one, or give each a revision.`,
         );
+      }
       return { row, line: lineIn(row, parts, known) };
     });
     if (!areValid(group)) return undefined;
@@ -243,12 +252,14 @@ async function planBills(
       mergeLines(known.map((line) => ({ line }))).map((it) => it.line),
     );
     // I-33: setting a bill again approves it.
-    if (difference === undefined)
+    if (difference === undefined) {
       return options.replace && isUnapproved ? billChange(first, group, version, known) : undefined;
+    }
     const changed = merged[difference.at]?.row ?? first;
     if (isFixed) changed.fail("component", `${difference.reason}, and ${FIXED}`);
-    if (known.length > 0 && !options.replace)
+    if (known.length > 0 && !options.replace) {
       changed.fail("component", `${difference.reason}. To change it, use the option "replace".`);
+    }
     const part = parts.named(first);
     const preview = merged.map(({ row, line }) =>
       previewOf(
@@ -291,8 +302,9 @@ export const SUBSTITUTES: Layout = {
 function withSubstitute(row: Row, parts: OwnParts, lines: BillLines): BillLines {
   const component = parts.named(row, "component").version;
   const substitute = inputOf(row, "substitute", parts.named(row, "substitute"), parts);
-  if (!lines.some((it) => itemOf(it, component)))
+  if (!lines.some((it) => itemOf(it, component))) {
     row.fail("component", "the part's bill has no such line. Import the bill first.");
+  }
   return lines.map((line) => {
     const item = itemOf(line, component);
     if (item === undefined || item.substitutes.some((it) => equalBytes(it, substitute))) return line;

@@ -57,7 +57,9 @@ export function sizeOf(change: Change): number {
 export function packChanges(changes: readonly Change[], quota: number): readonly (readonly Change[])[] {
   const transactions: { changes: Change[]; bytes: number; units: number }[] = [];
   for (const change of changes) {
-    const [last, bytes, units] = [transactions.at(-1), sizeOf(change), change.cost.quotaUnits];
+    const last = transactions.at(-1);
+    const bytes = sizeOf(change);
+    const units = change.cost.quotaUnits;
     const fits =
       last?.changes[0]?.op.kind === change.op.kind &&
       last.changes.length < (ITEMS_MAX[change.op.kind] ?? STEP_OPS_MAX) &&
@@ -116,7 +118,7 @@ export async function submitAll(
   transactions: readonly (readonly Change[])[],
 ): Promise<void> {
   const total = transactions.length;
-  for (const [done, changes] of transactions.entries())
+  for (const [done, changes] of transactions.entries()) {
     for (let waits = 0; ; waits++) {
       client.progress({ message: "Importing", done, total });
       try {
@@ -125,12 +127,14 @@ export async function submitAll(
       } catch (error) {
         const seconds = waitSecondsAfter(error);
         if (seconds === undefined || waits === WAITS_PER_TRANSACTION_MAX) throw error;
-        if (seconds > BUDGET_WAIT_SECONDS)
+        if (seconds > BUDGET_WAIT_SECONDS) {
           client.warn(
             `Waiting up to ${budgetWaitText(seconds)} for your storage budget. You can stop now, request higher limits, and repeat the import later.`,
           );
+        }
         client.progress({ message: "Waiting for your limits to refill", done, total });
         await client.sleep(seconds * 1_000);
       }
     }
+  }
 }

@@ -67,18 +67,22 @@ function isPosition(column: Column): boolean {
 }
 
 function suits(field: string, column: Column): boolean {
-  if (field === "designators")
+  if (field === "designators") {
     return mostly(column, (it) => /^[A-Z_$]{1,6}\d{1,4}[A-Z]?($|[\s,;-])/i.test(it));
-  if (field === "unit")
+  }
+  if (field === "unit") {
     return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
-  if (field === "quantity")
+  }
+  if (field === "quantity") {
     return !/[$€£]/.test(column.name) && (/qty|menge/.test(column.key) || isNumeric(column));
+  }
   // A "Package size" can also be a footprint, such as 0603.
   if (field === "packSize") return mostly(column, (it) => /^(?!0\d)[\d.]/.test(it));
   if (field === "level") return mostly(column, (it) => /\d/.test(it));
   // Some tables give each line its own "BOM ID".
-  if (field === "bill" && /^bom(id|no|code)$/.test(column.key))
+  if (field === "bill" && /^bom(id|no|code)$/.test(column.key)) {
     return new Set(column.values).size < column.values.length;
+  }
   if (field === "bill") return !isBoolean(column);
   if (!IDENTIFIERS.includes(field)) return true;
   return !isPosition(column) && !isBoolean(column) && !mostly(column, (it) => it.startsWith("http"));
@@ -86,12 +90,14 @@ function suits(field: string, column: Column): boolean {
 
 export function columnsOf({ header, rows }: Table): readonly Column[] {
   const values = header.map((): string[] => []);
-  for (const { cells } of rows)
+  for (const { cells } of rows) {
     for (const [at, cell] of cells.entries()) {
       const list = values[at];
-      if (list && list.length < SAMPLE_VALUES && !EMPTY.test(cell.trim()))
+      if (list && list.length < SAMPLE_VALUES && !EMPTY.test(cell.trim())) {
         list.push(cell.trim().slice(0, SAMPLE_LENGTH_MAX));
+      }
     }
+  }
   return header.map((name, at) => {
     return { name, at, key: keyOf(name.replace(/ \(column \d+\)$/, "")), values: values[at] ?? [] };
   });
@@ -182,8 +188,9 @@ export class Detection {
         column &&
         /^((sub)?part|component|assembly)(id)?$/.test(column.key) &&
         column.values.every((it) => /^\d+$/.test(it))
-      )
+      ) {
         return { field, column: column.name };
+      }
     }
     return undefined;
   }
@@ -197,8 +204,9 @@ export class Detection {
     const assumed = this.questions.map((it) => it.choices[0]?.value);
     const score = (it: Column) => {
       if (used.includes(it.name) || assumed.includes(it.name)) return -1;
-      if (field !== "quantity")
+      if (field !== "quantity") {
         return (isCode(it) ? 2 : Number(!isNumeric(it))) + 4 * Number(/mpn|sku|code|partno/.test(it.key));
+      }
       if (!isNumeric(it) || isPosition(it)) return 0;
       return isCode(it) || (it.at === 0 && /^[01]$/.test(it.values[0] ?? ""))
         ? 1
@@ -254,8 +262,9 @@ export class Detection {
         (key === best.key || splitHeader(name)[1] !== undefined || isRival(key)) &&
         this.table.rows.some(({ cells }) => cells[at] !== cells[best.at]),
     );
-    if (rivals.length > 0)
+    if (rivals.length > 0) {
       this.ask(field, `Several columns could be the ${field}. Which one is it?`, [best, ...rivals]);
+    }
   }
 
   /** Many stock lists give the size in which a part is bought, but count single pieces. */
@@ -330,11 +339,12 @@ export class Detection {
       components[0] ?? this.columns.find((it) => this.given.get("component")?.includes(it.name));
     const isExact = this.table.header.includes("part");
     if (field === "component" && !this.has("part") && !this.isBoard) this.detectParent(component);
-    if (component && isExact)
+    if (component && isExact) {
       this.proposed.set(
         "part",
         this.columns.filter((it) => it.name === "part"),
       );
+    }
     const used = [
       "designators",
       "value",
@@ -356,41 +366,47 @@ export class Detection {
     this.proposed.set(field, found);
     const [first] = found;
     const nameField = field === "component" ? "componentName" : "name";
-    if (!this.has(nameField))
+    if (!this.has(nameField)) {
       this.proposed.set(nameField, names.filter((it) => it !== first && !isNumeric(it)).slice(0, 1));
+    }
     if (first === undefined || this.given.has(field)) return;
     const id = found.find((it) => it.key === "productid");
     const code = numbers.length + exact.length + components.length === 0 && this.codeBefore(first);
-    if (code) this.ask(field, "Which column has the part number?", [code, first]);
-    else if (field === "number" && id && id !== first)
+    if (code) {
+      this.ask(field, "Which column has the part number?", [code, first]);
+    } else if (field === "number" && id && id !== first) {
       this.ask(field, "Which column do your bills and stock lists use to name a part?", [id, first]);
-    else
+    } else {
       this.askIfRivals(
         field,
         found.filter((it) => it.key === first.key),
       );
+    }
   }
 
   private detectQuantity(): void {
     if (
       this.proposed.get("serial")?.some((it) => it.key !== "serial" && isPosition(it)) &&
       this.proposed.get("quantity")?.some((column) => mostly(column, (it) => Number(it) !== 1))
-    )
+    ) {
       this.proposed.delete("serial");
+    }
     const [quantity] = this.proposed.get("quantity") ?? [];
     if (
       quantity?.key.includes("available") &&
       !this.given.has("quantity") &&
       this.hasColumn(".*(reserved|allocated|committed).*")
-    )
+    ) {
       this.ask(
         "quantity",
         "Available stock leaves out what is reserved. Which column has the whole quantity on hand?",
         this.columns.filter(isNumeric),
       );
+    }
     // Beside a price, an amount can be money.
-    if (!this.has("quantity") && !this.hasColumn(".*(price|cost|rate|qty).*"))
+    if (!this.has("quantity") && !this.hasColumn(".*(price|cost|rate|qty).*")) {
       this.proposed.set("quantity", this.find("quantity", "amount").slice(0, 1));
+    }
   }
 
   /** An overlooked column of units would turn boxes or metres into pieces. */
@@ -416,10 +432,12 @@ export class Detection {
     if (!this.has("level")) this.proposed.set("level", this.columns.filter(isOutline).slice(0, 1));
     // A plain "Revision" belongs to the part whose column has a plain name too.
     const isParentPlain = this.columnsFor("part").some((it) => rankIn(POSSIBLE_PARENTS, keyOf(it)) >= 0);
-    if (isParentPlain && !this.has("partName"))
+    if (isParentPlain && !this.has("partName")) {
       this.proposed.set("partName", this.find("partName", "(part|product)name").slice(0, 1));
-    if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0])
+    }
+    if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0]) {
       this.proposed.delete("componentName");
+    }
     const owner = isParentPlain ? "revision" : "componentRevision";
     if (!this.has(owner)) this.proposed.set(owner, this.find(owner, "rev(ision)?").slice(0, 1));
     if (this.has("validUntil") || this.given.has("validUntil")) return;
@@ -429,7 +447,8 @@ export class Detection {
         mostly(column, (it) => /^(\d{4}-\d\d-\d\d|\d\d?[./]\d\d?[./]\d{4})/.test(it)) &&
         !this.hasColumn("enddate"),
     );
-    if (dates.length > 0)
+    if (dates.length > 0) {
       this.ask("validUntil", "Which column has the date on which a line expires?", dates, true);
+    }
   }
 }

@@ -48,19 +48,21 @@ function parseCondition(text: string): Condition {
     column === undefined ||
     text.length > CONDITION_LENGTH_MAX ||
     (isOrder && !/^(-?\d+(\.\d+)?|\d{4}-\d\d-\d\d)$/.test(value))
-  )
+  ) {
     throw new InputError(
       `${JSON.stringify(text)} is not a condition`,
       "Write Status=Active|New, Type!=Service, Qty>0 or Date>=2027-01-31. EndDate= keeps the rows whose cell is empty.",
     );
+  }
   const values = new Set(value.split("|").map((it) => it.trim().toLowerCase()));
   return {
     text,
     column: column.trim(),
     matches(cell, notation) {
       const isEmpty = EMPTY.test(cell);
-      if (!isOrder)
+      if (!isOrder) {
         return (values.has(cell.toLowerCase()) || (isEmpty && values.has(""))) === (operator === "=");
+      }
       return !isEmpty && operator.includes("<=>".charAt(Math.sign(compare(cell, value, notation)) + 1));
     },
   };
@@ -90,17 +92,18 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
   if (
     isTotal ||
     (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first))
-  )
+  ) {
     row.exclude("", TOTAL_REASON);
-  else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at]))
+  } else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at])) {
     row.exclude("", "the row repeats the header");
-  else if (cells.length === 1 && header.length > 2 && isTitle && !row.has("serial"))
+  } else if (cells.length === 1 && header.length > 2 && isTitle && !row.has("serial")) {
     row.exclude("", "the row has only a title");
-  else if (
+  } else if (
     subject === "" &&
     !["quantity", "serial", "name", "supplierPart", "substitute"].some((it) => row.has(it))
-  )
+  ) {
     row.exclude("", "the row names no part");
+  }
 }
 
 /** Leaves out "Bolt Total" below a group of rows, and Odoo's "Bolt (2)" above one. */
@@ -115,8 +118,9 @@ export function excludeSubtotals(rows: readonly Row[], isOdoo: boolean): void {
     if (
       mentions(at - GROUP_DEPTH_MAX, at, after ?? before) ||
       mentions(at + 1, at + 1 + GROUP_DEPTH_MAX, heading)
-    )
+    ) {
       row.exclude("", TOTAL_REASON);
+    }
   }
 }
 
@@ -160,39 +164,49 @@ export function rejectHistories(rows: readonly Row[], kind: Kind): void {
   for (const group of groupsOf(
     rows.filter((it) => it.has(field)),
     (row) => identity.map((it) => row.raw(it)).join("\n"),
-  ))
-    if (new Set(group.map((it) => it.raw(field))).size > 1)
-      for (const row of group)
+  )) {
+    if (new Set(group.map((it) => it.raw(field))).size > 1) {
+      for (const row of group) {
         row.reject(
           field,
           `${reason}. Choose one with the option "where", or add them up by setting the option "column" to ${field}=-.`,
         );
+      }
+    }
+  }
 }
 
 /** Leaves out the lines that are not in the product on `today`. */
 export function excludeUnusedLine(row: Row, today: string): void {
-  if (/mixed|,|[a-z]\d/i.test(row.raw("omit")))
+  if (/mixed|,|[a-z]\d/i.test(row.raw("omit"))) {
     row.fail("omit", "only some of the components may be fitted. List them in separate rows.");
-  if (row.has("omit") && !NO.test(row.raw("omit").replace(/^dn.$/i, "yes")))
+  }
+  if (row.has("omit") && !NO.test(row.raw("omit").replace(/^dn.$/i, "yes"))) {
     row.exclude("omit", "the component is not fitted");
-  if (row.source.cells.some((it) => NOT_FITTED.test(it.trim())))
+  }
+  if (row.source.cells.some((it) => NOT_FITTED.test(it.trim()))) {
     row.exclude("", "the component is not fitted");
-  for (const field of ["include", "isCurrent"])
+  }
+  for (const field of ["include", "isCurrent"]) {
     if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
-  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0")
+  }
+  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0") {
     row.exclude("", "the row names the product itself, and needs no correction");
+  }
   const hasEnd =
     row.has("validUntil") &&
     !/^(31.12|12.31).99$/.test(row.raw("validUntil")) &&
     row.day("validUntil") > NULL_DATE_MAX;
   if (hasEnd && row.day("validUntil") < today) row.exclude("validUntil", "the line has expired");
-  if (row.has("validFrom") && row.day("validFrom") > today)
+  if (row.has("validFrom") && row.day("validFrom") > today) {
     row.exclude("validFrom", "the line is not valid yet");
-  if (row.has("variants"))
+  }
+  if (row.has("variants")) {
     row.reject(
       "variants",
       'the line is only for some variants. Choose one with the option "where", and turn off the field "variants".',
     );
+  }
 }
 
 /** A hidden row can be obsolete, or only filtered or collapsed, so the user decides. */

@@ -58,10 +58,11 @@ function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetR
     return { row, cells, score: new Set(names).size - numbers.length };
   });
   const [best] = candidates.toSorted((a, b) => b.score - a.score);
-  if (best !== undefined && best.score > 1)
+  if (best !== undefined && best.score > 1) {
     return candidates.find(
       (it) => Math.min(it.score / best.score, it.cells.length / best.cells.length) >= HEADER_SHARE_MIN,
     )?.row;
+  }
   const widest = Math.max(...candidates.map((it) => it.cells.length));
   const first = candidates.find((it) => it.cells.length > widest / 2 || it.score > 0);
   const isText = first?.cells.every((it) => !/\d/.test(it) && knownUnit(it) === undefined) && widest > 1;
@@ -76,8 +77,9 @@ function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
   if (names === undefined || start === undefined) return rows;
   let suffix = "";
   const cells = names.cells.map((name, at) => {
-    if (name === "~")
+    if (name === "~") {
       suffix = ` (${types?.cells[at + 2] || types?.cells[at + 1]})`.slice(0, COLUMN_NAME_LENGTH_MAX);
+    }
     return name === "~" || at === 0 ? "" : name + suffix;
   });
   const data = rows
@@ -114,8 +116,9 @@ export function tableOf(
   named: readonly string[] = [],
 ): Table {
   const widest = sheet.rows.reduce((max, it) => Math.max(max, it.cells.length), 0);
-  if (widest > COLUMNS_MAX)
+  if (widest > COLUMNS_MAX) {
     throw new InputError(`${name} has more than ${COLUMNS_MAX} columns`, "Export fewer columns.");
+  }
   // One of KiCad's generators lists every component twice: alone, and then in its group.
   const start = headerRow ?? sheet.rows.find((it) => it.cells[0] === "Collated Components:")?.number ?? 0;
   const all = withoutTemplate(unescaped(sheet.rows).filter((it) => it.number >= start));

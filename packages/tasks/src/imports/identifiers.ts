@@ -28,8 +28,9 @@ function countDesignators(text: string): number | undefined {
 
 export function readBoardLine(row: Row): void {
   // Some generators write this in the value or the quantity.
-  if (["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it))))
+  if (["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it)))) {
     row.exclude("", "the component is not fitted");
+  }
   // KiCad lists logos and loose pads like this.
   if (!row.has("component") && /^,+$/.test(row.raw("designators"))) row.exclude("", "the row names no part");
   if (row.cells.has("quantity") || !row.has("designators")) return;
@@ -62,12 +63,15 @@ export function identifyParts(
   );
   if (detection.system === "Odoo") rows.forEach(splitCodes);
 
-  if (detection.isBoard && !isChosen)
+  if (detection.isBoard && !isChosen) {
     for (const row of unnumbered) row.set(field, row.raw("value") || row.raw(field));
+  }
   // One part can have several symbols, each with its own description.
-  if (detection.isBoard && kind === "parts")
-    for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field)))
+  if (detection.isBoard && kind === "parts") {
+    for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field))) {
       for (const row of others) row.set("name", first.raw("name"));
+    }
+  }
   const isHandMade = detection.system === undefined && ["parts", "bills", "stock"].includes(kind);
   return detection.isBoard || isHandMade ? unnumbered : [];
 }
@@ -77,8 +81,9 @@ function valueQuestions(rows: readonly Row[], field: string): readonly Question[
   const [first] = rows;
   if (first === undefined || first.raw("valueAsNumber") === "yes") return [];
   if (first.raw("valueAsNumber") === "no") {
-    for (const row of rows)
+    for (const row of rows) {
       row.reject(field, "the row has no part number. Add one, in a column such as MPN.");
+    }
     return [];
   }
   const text = `The part number is missing in ${counted(rows.length, "row")}. For example, row ${first.number} has only the value ${JSON.stringify(first.raw(field))}. Do you want to use each value as the part number? All your boards then share one part for each value.`;
@@ -94,8 +99,9 @@ function differenceIn(group: readonly Row[], details: readonly Detail[]): string
   for (const { name, of } of details) {
     const [first, ...others] = group.filter(of);
     const second = first && others.find((it) => of(it) !== of(first));
-    if (first && second)
+    if (first && second) {
       return `${name} is ${JSON.stringify(of(first))} in row ${first.number}, but ${JSON.stringify(of(second))} in row ${second.number}`;
+    }
   }
   return undefined;
 }
@@ -124,9 +130,11 @@ function sameNameQuestions(rows: readonly Row[], field: string, detection: Detec
   const answer = rows[0]?.raw("sameName");
   if (first === undefined || answer === "merge") return [];
   if (answer === "refuse") {
-    for (const { group, name, difference } of clashes)
-      for (const row of group)
+    for (const { group, name, difference } of clashes) {
+      for (const row of group) {
         row.reject(field, `${name} names different parts: ${difference}. Give each part its own number.`);
+      }
+    }
     return [];
   }
   const others =

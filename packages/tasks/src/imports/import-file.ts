@@ -326,11 +326,12 @@ async function importFile(
         final.newParts.length > 0 ||
         final.imported !== imported ||
         jsonDigest(final.counts) !== jsonDigest(counts)
-      )
+      ) {
         throw new InputError(
           "the new parts were created, but the other records have changed since the check",
           "Repeat the import.",
         );
+      }
     }
     await submit([...final.corrections, ...final.changes]);
     [firstAssembly] = final.changes.flatMap(({ op }) => (op.kind === "part.setBill" ? [op.version] : []));

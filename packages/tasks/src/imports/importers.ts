@@ -37,20 +37,25 @@ export const IMPORTERS: readonly Importer[] = [
 /** A plain list of parts and quantities is a bill, unless a column or the file's name suggests stock. */
 function guessLayout(table: Table): Layout {
   const detect = (layout: Layout) => new Detection(table, layout.kind, fieldsOf(layout), new Map());
-  const [bill, stock, order] = [detect(BILLS), detect(STOCK), detect(ORDERS)];
+  const bill = detect(BILLS);
+  const stock = detect(STOCK);
+  const order = detect(ORDERS);
   const hasQuantity = bill.has("quantity") || stock.has("quantity");
   if (!hasQuantity && detect(SUBSTITUTES).has("substitute")) return SUBSTITUTES;
-  if (bill.isBoard || bill.has("level") || bill.has("part") || /bom|bill|ckliste/i.test(table.name))
+  if (bill.isBoard || bill.has("level") || bill.has("part") || /bom|bill|ckliste/i.test(table.name)) {
     return BILLS;
+  }
   if (stock.has("quantity") && /stock|inventory|bestand/i.test(table.name)) return STOCK;
   if (
     !stock.has("batch") &&
     ["reference", "quantity"].every((it) => order.has(it)) &&
     ["supplier", "member", "due", "received"].some((it) => order.has(it))
-  )
+  ) {
     return ORDERS;
-  if (stock.has("quantity") && ["batch", "location", "serial", "bestBefore"].some((it) => stock.has(it)))
+  }
+  if (stock.has("quantity") && ["batch", "location", "serial", "bestBefore"].some((it) => stock.has(it))) {
     return STOCK;
+  }
   if (bill.has("quantity")) return BILLS;
   if (stock.has("serial")) return SERIALS;
   if (/supplier|vendor/i.test(table.name)) return SUPPLIER_PARTS;

@@ -89,9 +89,10 @@ function excludeRepeats(assemblies: readonly Line[]): void {
     const content = contentOf(first);
     for (const repeat of repeats) {
       const isSame = contentOf(repeat) === content;
-      for (const row of repeat.children)
+      for (const row of repeat.children) {
         if (isSame) row.exclude("", `the assembly is already listed under row ${first.row.number}`);
         else row.reject("", `the assembly has other lines under row ${first.row.number}`);
+      }
     }
   }
 }
@@ -117,11 +118,13 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
   for (const { row, parent } of lines) {
     if (parent === undefined) continue;
     attach(row, parent.row);
-    if (parent.row.exclusion && parent.depth > 0 && !hasParents)
+    if (parent.row.exclusion && parent.depth > 0 && !hasParents) {
       row.exclude("", `its assembly in row ${parent.row.number} is left out`);
+    }
   }
-  if (tops.every(isProduct))
+  if (tops.every(isProduct)) {
     for (const { row } of tops) row.exclude("", "the row names the product itself, and needs no correction");
+  }
   const assemblies = lines.filter((it) => it.children.some((row) => row.exclusion === undefined));
   excludeRepeats(assemblies);
   const multiples = assemblies.filter((it) => countOf(it.row) !== 1);

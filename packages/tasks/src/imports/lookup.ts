@@ -61,7 +61,8 @@ export class OwnParts {
   private readonly corrected = new Map<string, FoundPart>();
 
   static async read(client: TaskClient, names: readonly PartName[]): Promise<OwnParts> {
-    const [parts, owner] = [new OwnParts(), await client.me()];
+    const parts = new OwnParts();
+    const owner = await client.me();
     // A file can name one part a million times.
     const distinct = new Map<string, PartName>();
     for (const name of names) distinct.set(name.join("\n"), name);
@@ -72,14 +73,16 @@ export class OwnParts {
       const ids = await follow(client, partNumbers, keys);
       const records = await follow(client, designVersions, ids);
       for (const [at, [name, candidates]] of pending.entries()) {
-        const [version, record] = [ids[at], records[at]];
-        if (version && record?.part)
+        const version = ids[at];
+        const record = records[at];
+        if (version && record?.part) {
           parts.found.set(name, {
             ...record.part,
             version,
             isRetired: record.status === "RETIRED",
             isUnused: record.isUnused === true,
           });
+        }
         candidates.shift();
       }
       pending = pending.filter(([name, candidates]) => candidates.length > 0 && !parts.found.has(name));
@@ -107,7 +110,8 @@ export class OwnParts {
     const mentions = missing.toSorted((a, b) => Number(a.revision === "") - Number(b.revision === ""));
     const groups = groupsOf(mentions, (it) => (it.revision === "" && newest.get(it.number)) || it.key);
     return await checkEach(groups, async (group) => {
-      const [{ number, revision, key }, details] = [group[0], await describePart(group)];
+      const { number, revision, key } = group[0];
+      const details = await describePart(group);
       if (details === undefined) return undefined;
       const part = { number, revision, ...details };
       const version = toId("vers", portableHasher.sha256(utf8ToBytes(key)).slice(0, ID_BYTES));

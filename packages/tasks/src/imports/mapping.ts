@@ -71,7 +71,8 @@ function simplified(name: string): string {
 }
 
 function indexOf({ name, header }: Table, column: string): number {
-  const [isExact, wanted] = [header.includes(column), simplified(column)];
+  const isExact = header.includes(column);
+  const wanted = simplified(column);
   const matches = (it: string) => (isExact ? it === column : simplified(it) === wanted);
   const count = header.filter(matches).length;
   if (count === 1) return header.findIndex(matches);
@@ -109,14 +110,16 @@ export class Columns {
   }
 
   join(name: string, related: Table, from: string, to: string): void {
-    const [readKey, keyAt] = [this.reader(from), indexOf(related, to)];
+    const readKey = this.reader(from);
+    const keyAt = indexOf(related, to);
     const byKey = Map.groupBy(related.rows, (it) => it.cells[keyAt]?.trim());
     const find = (source: SheetRow, row: Row) => {
       const key = readKey(source, row).text.trim();
       if (EMPTY.test(key)) return undefined;
       const matches = byKey.get(key) ?? [];
-      if (matches.length !== 1)
+      if (matches.length !== 1) {
         row.reject(from, `${related.name} has ${matches.length} rows whose ${to} is ${JSON.stringify(key)}`);
+      }
       const [match] = matches;
       const problem = match && widthProblem(related, match);
       if (match && problem) row.reject(from, `row ${match.number} of ${related.name} has ${problem}`);
@@ -212,8 +215,9 @@ export function cellReader(columns: Columns, field: string, { from = [], ...rule
       const extracted = rule.extract?.(written) ?? written;
       const text = (rule.values?.get(extracted) ?? extracted).trim().slice(0, lengthMax);
       if (EMPTY.test(text) || (at < from.length - 1 && PLACEHOLDER.test(text))) continue;
-      if (FORMULA_ERROR.test(text) && !/name$/i.test(field))
+      if (FORMULA_ERROR.test(text) && !/name$/i.test(field)) {
         row.reject(column, `the formula has no result (${text}). Recalculate the sheet, and save it again.`);
+      }
       return { column, text, isNumber: cell.isNumber, indent: cell.text.search(/\S|$/) };
     }
     return { column: from[0] ?? field, text: rule.default ?? "", isDefault: true };
@@ -247,7 +251,8 @@ export function readMapping(layout: Layout, source: Source) {
   const kinds = KINDS.filter((it) => root.has(it));
   if (kinds.length > 0 && !kinds.includes(layout.kind)) root.missing(layout.kind);
   const section = root.section(layout.kind);
-  const [decimal, dates] = [root.choice("decimal", DECIMAL_MARKS), root.choice("dates", DATE_ORDERS)];
+  const decimal = root.choice("decimal", DECIMAL_MARKS);
+  const dates = root.choice("dates", DATE_ORDERS);
   const mayBeCutList = layout.kind === "bills" || layout.kind === "stock";
   const fields = [...fieldsOf(layout), ...(mayBeCutList ? CUT_LIST_FIELDS : []), ...ANSWER_FIELDS];
   const named = assignmentsIn(source.columns ?? [], fields);

@@ -50,7 +50,8 @@ export function needsOf(packed: readonly (readonly Change[])[]): Needs {
 
 /** `budgetBytes` is negative while the budget is overdrawn. */
 export async function readAvailable(client: TaskClient): Promise<Available> {
-  const [company, sender] = [await client.me(), await client.publicKey()];
+  const company = await client.me();
+  const sender = await client.publicKey();
   return await withProvenState(
     client,
     (state) => {

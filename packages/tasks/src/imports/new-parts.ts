@@ -99,8 +99,9 @@ export async function describePart(mentions: readonly Mention[]) {
     for (const { row, fields } of mentions) row.reject(fields.unit, UNIT_MISSING);
     return undefined;
   }
-  if (stated === undefined)
+  if (stated === undefined) {
     mentions[0]?.row.note("part", "the new assembly has no unit in the file, so it is counted in pieces");
+  }
   const named = mentions.find(({ row, fields }) => fields.name && row.has(fields.name));
   return { name: named?.fields.name ? partNameIn(named.row, named.fields.name) : "", unit: stated ?? "pcs" };
 }

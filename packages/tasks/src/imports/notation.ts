@@ -62,12 +62,13 @@ export function dateMeanings(text: string, dates?: Notation["dates"]): readonly 
   const named = /^(\d\d?)[-/. ]*(\p{L}{3})\p{L}*[-/., ]*(\d{4}|\d\d)$/u.exec(
     date.toLowerCase().replace(/^(\p{L}+)\.? (\d\d?),? /u, "$2 $1 "),
   );
-  if (named !== null)
+  if (named !== null) {
     return calendarDates(
       named[3],
       String(MONTHS.findIndex((it) => it.includes(named[2] ?? "")) + 1),
       named[1],
     );
+  }
   // 27-01-31 could also start with the year.
   const [, first, second, year] =
     /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})$/.exec(date) ?? /^(\d\d?)[/.](\d\d?)[/.](\d\d)$/.exec(date) ?? [];

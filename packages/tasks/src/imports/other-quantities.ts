@@ -144,11 +144,12 @@ export class OtherQuantities {
     this.columns = columnsOf(table).flatMap((found) => {
       const column = { ...found, use: uses.get(found.name) };
       const isFree = !columns.used.has(column.at) || [location, quantity, ...fallbacks].includes(column.name);
-      if (!isFree && isImported(column))
+      if (!isFree && isImported(column)) {
         throw new InputError(
           `the column ${JSON.stringify(column.name)} is already used for another field`,
           'To import it as a quantity, turn off that field as FIELD=- in the option "column".',
         );
+      }
       if (!isFree || column.use === "ignore") return [];
       if (column.use && column.name === location) for (const row of lines) row.cells.delete("location");
       if (isImported(column)) columns.used.add(column.at);
@@ -192,8 +193,9 @@ export class OtherQuantities {
   async split(rows: readonly Row[]): Promise<readonly Row[]> {
     const imported = this.columns.filter(isImported);
     if (imported.length === 0) return rows;
-    if (rows.length * (imported.length + 1) > LINES_MAX)
+    if (rows.length * (imported.length + 1) > LINES_MAX) {
       throw new InputError(`the file has more than ${LINES_MAX} quantities`, "Split it into several files.");
+    }
     const groups = await checkEach([...rows.entries()], ([, line]) => {
       const others = imported.map((it) => rowFor(line, it));
       this.added.set(line, others);

@@ -45,11 +45,12 @@ function correctionOf(
     (row.has("divisible") || formatUnit(known.unit) !== formatUnit(part.unit));
   const unit = hasUnit ? part.unit : known.unit;
   if (name === known.name && unit === known.unit) return undefined;
-  if (unit !== known.unit && !isUnused)
+  if (unit !== known.unit && !isUnused) {
     row.fail(
       "unit",
       `the part is already used with the unit ${formatUnit(known.unit)}. To change that, give it a new revision.`,
     );
+  }
   const details = [
     name !== known.name && `the name changes from ${JSON.stringify(known.name)} to ${JSON.stringify(name)}`,
     unit !== known.unit && `the unit changes from ${formatUnit(known.unit)} to ${formatUnit(unit)}`,
@@ -61,7 +62,8 @@ function correctionOf(
 }
 
 async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
-  const [owner, currency] = [await client.me(), await defaultCurrency(client)];
+  const owner = await client.me();
+  const currency = await defaultCurrency(client);
   const listed = await checkEach(rows, (row) => {
     const part: Part = {
       ...newNumberIn(row, "number"),
@@ -71,12 +73,14 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
     return { row, part };
   });
   const wanted = groupsOf(listed, (it) => partLabel(it.part)).map(([first, ...repeats]) => {
-    for (const { row, part } of repeats)
-      if (part.name !== first.part.name || part.unit !== first.part.unit)
+    for (const { row, part } of repeats) {
+      if (part.name !== first.part.name || part.unit !== first.part.unit) {
         row.reject(
           "number",
           `row ${first.row.number} has this number with another name or unit. Give each part its own number or revision.`,
         );
+      }
+    }
     return {
       ...first,
       same: [first, ...repeats].map((it) => it.row).filter((it) => it.problem === undefined),
@@ -88,7 +92,8 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
   );
   const stored = await follow(client, designVersions, ids);
   const changes = await checkEach(wanted, ({ row, part, same }, at) => {
-    const [id, known] = [ids[at], stored[at]];
+    const id = ids[at];
+    const known = stored[at];
     if (known === undefined && !row.has("unit")) for (const it of same) it.reject("unit", UNIT_MISSING);
     return id && known?.part
       ? correctionOf(row, id, known.part, part, known.isUnused === true)
@@ -155,12 +160,14 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
     await checkEach(group, async ({ row, version, source }) => {
       // A price list repeats a supplier's part for each quantity.
       if (known.has(keyOf(source))) return;
-      if (known.size === PART_SOURCES_MAX)
+      if (known.size === PART_SOURCES_MAX) {
         row.fail("part", `a part has at most ${PART_SOURCES_MAX} suppliers' parts`);
+      }
       if (source.kind === "version") {
         requireUnique(row, `${row.raw("member")}/${row.raw("supplierPart")}`);
-        if (await client.get(partMappings, { owner, version: source.version }))
+        if (await client.get(partMappings, { owner, version: source.version })) {
           row.fail("supplierPart", "it is already mapped to another of your parts");
+        }
       }
       const cost = known.size === 0 ? FIRST_SOURCE_COST : SOURCE_COST;
       known.add(keyOf(source));

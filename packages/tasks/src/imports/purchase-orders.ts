@@ -159,10 +159,12 @@ function lineIn(row: Row, parts: OwnParts, currency: CurrencyFormat) {
   const received = row.has("received")
     ? amountIn("received")
     : Quantity.of(status === "completed" && !row.cells.has("received") ? quantity : 0);
-  if (status === "partial" && !row.cells.has("received"))
+  if (status === "partial" && !row.cells.has("received")) {
     row.fail("received", "the order is partly received, but the file does not say how much");
-  if (status === "closed" && !row.has("received"))
+  }
+  if (status === "closed" && !row.has("received")) {
     row.note("received", "the closed line has no received quantity, so none is recorded");
+  }
   const price = row.has("price") ? row.parse("price", () => priceIn(row, unit, currency)) : undefined;
   return { row, part, unit, version: part.version, quantity, received, price, dueAt: row.date("due", "end") };
 }
@@ -175,8 +177,9 @@ async function orderIn(
 ) {
   const [first] = rows;
   const reference = first.required("reference", TRADE_REFERENCE_BYTES_MAX);
-  if (rows.length > PURCHASE_LINES_MAX)
+  if (rows.length > PURCHASE_LINES_MAX) {
     first.fail("reference", `an order has at most ${PURCHASE_LINES_MAX} lines`);
+  }
   const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
   const currency =
     currencies.get(code) ??
@@ -193,14 +196,17 @@ async function orderIn(
   const endedAs = endOf(lines);
   // PO-6: a past order is only the buyer's record, so a member is named like an outside supplier.
   const supplier = first.has("member") && endedAs === undefined ? await memberIn(client, first) : undefined;
-  if (supplier && equalBytes(supplier, await client.me()))
+  if (supplier && equalBytes(supplier, await client.me())) {
     first.fail("member", "you cannot order from yourself");
+  }
   const outsideSupplier = supplier
     ? undefined
     : supplierIn(first, partners, first.has("member") ? "member" : "supplier").reference;
-  for (const line of lines)
-    if (supplier && line.row.has("supplierPart"))
+  for (const line of lines) {
+    if (supplier && line.row.has("supplierPart")) {
       line.version = await memberPartIn(client, line.row, line.part);
+    }
+  }
   return { rows, reference, supplier, outsideSupplier, currency, lines, endedAs } as const;
 }
 type Order = NonNullable<Awaited<ReturnType<typeof orderIn>>>;
@@ -210,11 +216,12 @@ function requireSameOrder(
   known: PurchaseOrder,
   partners: PartnerList,
 ): void {
-  if (endedAs !== undefined && isPurchaseOpen(known))
+  if (endedAs !== undefined && isPurchaseOpen(known)) {
     rows[0].fail(
       "status",
       "the order has ended in the file, but is open on the ledger. Receive or close it there.",
     );
+  }
   // The member's order was imported while it was open, and has ended since.
   if (endedAs !== undefined && known.supplier && rows[0].has("member")) return;
   rows[0].requireUnchanged({
@@ -249,17 +256,20 @@ function requireSameOrder(
 function orderChange(client: TaskClient, { rows, currency, ...order }: Order): Change {
   const [first] = rows;
   const isDraft = orderStatusIn(first) === "draft";
-  if (isDraft && order.supplier)
+  if (isDraft && order.supplier) {
     first.fail("status", "importing this draft would send the order to the member");
+  }
   if (isDraft) first.note("status", "the ledger has no drafts, so the order is open");
   const lines = order.lines.map(({ row, version, quantity, received, price, dueAt }) => {
-    if (order.supplier && received > 0)
+    if (order.supplier && received > 0) {
       row.fail("received", "an order with a member cannot start as received. Import the open quantity.");
+    }
     if (dueAt === undefined) row.note("due", "the line has no date, so it is due on the day of the import");
     // DV-7: an open order needs a tolerance that covers the excess.
     const excess = order.endedAs === undefined ? received - quantity : 0;
-    if (excess > quantity)
+    if (excess > quantity) {
       row.fail("received", "an open order can have received at most twice the ordered quantity");
+    }
     const toleranceBps =
       excess > 0 ? Number((BigInt(excess) * BigInt(BPS) - 1n) / BigInt(quantity)) + 1 : undefined;
     return { version, quantity, received, price, toleranceBps, dueAt: dueAt ?? client.now() };

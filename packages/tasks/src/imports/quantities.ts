@@ -62,13 +62,15 @@ export async function skipEmptyRows(
   const empty = await checkEach(
     signed.filter((it) => it.sign <= 0),
     ({ row, sign }) => {
-      if (sign < 0 && positive.has(keyOf(row)))
+      if (sign < 0 && positive.has(keyOf(row))) {
         row.fail(
           "quantity",
           "the quantity is negative, and another row has the same part. Give the net quantity in one row.",
         );
-      if (sign === 0 && ["max", "received"].some((it) => row.has(it) && signOf(row, it) !== 0))
+      }
+      if (sign === 0 && ["max", "received"].some((it) => row.has(it) && signOf(row, it) !== 0)) {
         return undefined;
+      }
       row.reject("quantity", sign < 0 ? "the quantity is negative" : ZERO_QUANTITY);
       return row;
     },

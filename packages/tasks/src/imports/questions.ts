@@ -70,7 +70,8 @@ async function laterQuestions<T extends Answers>(
 ): Promise<readonly Question[]> {
   const all = [...first];
   const keyOf = (it: Question) => `${it.option} ${it.subject}`;
-  let [answers, open] = [given, first];
+  let answers = given;
+  let open = first;
   for (let round = 0; round < QUESTION_ROUNDS_MAX && open.length > 0; round++) {
     answers = open.reduce((sum, it) => withAnswer(sum, it, it.choices[0]?.value ?? "VALUE"), answers);
     const next = await questionsAfter(answers).catch((error: unknown) => {
@@ -95,8 +96,9 @@ export async function askAll<T extends Answers>(
   const values = await client.options.ask?.(questions.map(promptOf), async () =>
     (await findLater()).map(promptOf),
   );
-  if (values !== undefined)
+  if (values !== undefined) {
     return questions.reduce((sum, it, at) => withAnswer(sum, it, values[at] ?? ""), answers);
+  }
   const all = [...questions, ...(await findLater())];
   const lines = all.map((question) => {
     const choices = [

@@ -62,8 +62,9 @@ function inspectSheet(sheet: Sheet, layout: Layout, source: Source, { given, rul
   ]);
   const detection = new Detection(table, layout.kind, fieldsOf(layout), given);
   const isDerived = (field: string) => {
-    if (field === "quantity")
+    if (field === "quantity") {
       return detection.has("designators") && !detection.hasColumn(".*(qty|menge|amount).*");
+    }
     return field === subjectOf(layout.kind)
       ? detection.has("value")
       : field === "part" && layout.kind === "bills";
@@ -83,13 +84,15 @@ async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
     .map((it) => inspectSheet(it, layout, source, mapping));
   const complete = inspected.filter((it) => it.isComplete);
   const chosen = complete[0] ?? inspected[0];
-  if (chosen === undefined)
+  if (chosen === undefined) {
     throw new InputError(
       `${source.file.name} has no sheet ${JSON.stringify(source.sheet)}`,
       `Its sheets are: ${sheets.map((it) => it.name).join(", ")}.`,
     );
-  if (complete.length === 1 || inspected.length === 1 || source.sheet !== undefined)
+  }
+  if (complete.length === 1 || inspected.length === 1 || source.sheet !== undefined) {
     return { ...chosen, questions: chosen.detection.questions };
+  }
   const choices = [...new Set([...complete, ...inspected])].map(({ name, table }) => ({
     value: name,
     label: `${name} (${table.rows.length} rows)`,
@@ -108,8 +111,9 @@ function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detectio
   if (
     !hasRecords &&
     rows.some((it, at) => (it.has(key) ? it.raw(key) === rows[at - 1]?.raw(key) : it.raw("level") === "0"))
-  )
+  ) {
     return heads;
+  }
   let head: Row | undefined;
   for (const row of rows) {
     if (row.has(key)) {
@@ -118,9 +122,11 @@ function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detectio
       if (hasRecords && !row.has("bill")) row.set("bill", String(row.number));
     } else if (head !== undefined) {
       heads.set(row, head);
-      for (const [field, cell] of head.cells)
-        if ([...shared, "isCurrent", "due"].includes(field) && (row.cells.get(field)?.isDefault ?? true))
+      for (const [field, cell] of head.cells) {
+        if ([...shared, "isCurrent", "due"].includes(field) && (row.cells.get(field)?.isDefault ?? true)) {
           row.cells.set(field, cell);
+        }
+      }
     }
   }
   return heads;
@@ -154,18 +160,19 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
   if (unnamed.length === 0 || detection.has("part")) return [];
   const assemblies = new Set(unnamed.map((it) => it.raw("bill")));
   const bill = unnamed[0]?.cells.get("bill");
-  if (bill && detection.system === "InvenTree" && assemblies.size > 1)
+  if (bill && detection.system === "InvenTree" && assemblies.size > 1) {
     throw new InputError(
       `${table.name} has the bills of ${assemblies.size} assemblies, but not their part numbers`,
       `Export it with the assemblies' IPNs, or import one bill at a time by setting the option "where", as in ${bill.column}=${bill.text}.`,
     );
+  }
   const stem =
     table.name
       .split(/[/\\]/)
       .at(-1)
       ?.replace(/\.\w+$/, "") ?? "";
   const name = stem.replaceAll(WORDS_FOR_BILL, "").replaceAll(/^[-_. ]+|[-_. ]{1,8}$/g, "");
-  if (table.header[0] === REASON_COLUMN || !detection.isBoard || !/\p{L}/u.test(name))
+  if (table.header[0] === REASON_COLUMN || !detection.isBoard || !/\p{L}/u.test(name)) {
     return [
       defaultQuestion(
         "part",
@@ -173,6 +180,7 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
         name ? [name] : [],
       ),
     ];
+  }
   for (const row of unnamed) row.set("part", name);
   unnamed[0]?.note(
     "part",
@@ -197,14 +205,16 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const { kind } = layout;
   const mapping = readMapping(layout, source);
   const { table, detection, questions: columnQuestions } = await chooseSheet(layout, source, mapping);
-  if (kind === "stock" && detection.hasColumn("vouchertype") && !mapping.given.has("quantity"))
+  if (kind === "stock" && detection.hasColumn("vouchertype") && !mapping.given.has("quantity")) {
     throw new InputError(`${table.name} lists stock movements`, "Export the stock balance instead.");
+  }
   const ids = detection.databaseIds();
-  if (ids !== undefined && columnQuestions[0]?.option !== "sheet")
+  if (ids !== undefined && columnQuestions[0]?.option !== "sheet") {
     throw new InputError(
       `the column "${ids.column}" of ${table.name} has InvenTree's database IDs instead of part numbers`,
       `Export it with the parts' IPNs and names, or use the mapping examples/import/inventree.yaml. If these are your part numbers, set the option "column" to ${ids.field}=${ids.column}.`,
     );
+  }
   const columns = new Columns(table);
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
@@ -271,8 +281,9 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   questions.push(...numberQuestions(unnumbered, kind, detection, isNumberChosen));
   rejectHistories(kept(), kind);
   // These questions state totals, which depend on the decimal mark.
-  if (others && !questions.some((it) => it.option === "decimal"))
+  if (others && !questions.some((it) => it.option === "decimal")) {
     questions.push(...(await others.questions(kept())));
+  }
   const rows = (await others?.split(kept())) ?? kept();
   questions.push(...normalizeUnits(rows, detection, mapping.units));
   if (kind === "stock") await applyPackSizes(rows);

@@ -36,8 +36,9 @@ export function refusedRowsCsv(
     groupsOf(rows, (it) => String(it.number)).map((it) => [it[0].number, cellsOf(it, table.header)]),
   );
   // CSV cannot hide a row, so a skipped one is marked.
-  for (const { number, isHidden } of table.rows)
+  for (const { number, isHidden } of table.rows) {
     if (isHidden && !cells.has(number)) reasons.set(number, HIDDEN);
+  }
   const lines = table.rows
     .filter((it) => isNested || needed.has(it.number))
     .map((it) => [reasons.get(it.number), ...(cells.get(it.number) ?? it.cells).slice(start)]);

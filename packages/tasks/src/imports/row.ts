@@ -77,9 +77,11 @@ export class Row {
 
   /** Fails at the first field whose value on the ledger differs from that in the file. */
   requireUnchanged(values: Readonly<Record<string, readonly [ledger: unknown, file: unknown]>>): void {
-    for (const [field, [ledger, file]] of Object.entries(values))
-      if (ledger !== file)
+    for (const [field, [ledger, file]] of Object.entries(values)) {
+      if (ledger !== file) {
         this.fail(field, `the row has changed: the ledger has ${JSON.stringify(ledger ?? "")}`);
+      }
+    }
   }
 
   /** The unchecked text, which is empty if the file has no such column. */
@@ -104,8 +106,9 @@ export class Row {
 
   /** Records an input error as the problem of this field. */
   failWith(field: string, error: unknown): never {
-    if (error instanceof InputError)
+    if (error instanceof InputError) {
       this.fail(field, [error.message, error.advice].filter(Boolean).join(". "));
+    }
     if (error instanceof ClientError && error.code === "MEASUREMENT_INVALID") this.fail(field, error.message);
     throw error;
   }

@@ -37,7 +37,7 @@ function nextReference({ number, batchCount }: Series): string {
 }
 
 async function readEarlierBatches(client: TaskClient, all: readonly Series[]): Promise<void> {
-  for (let pending = all; pending.length > 0; ) {
+  for (let pending = all; pending.length > 0;) {
     const imported = await readImportedLots(client, pending.map(nextReference));
     const found = pending.flatMap((series, at) => (imported[at] ? [{ series, lot: imported[at] }] : []));
     const seeds = await client.getMany(
@@ -60,7 +60,8 @@ function batchChange(
   serials: readonly string[],
   reference: string,
 ): Change {
-  const [first, quantity] = [must(items[0], "a piece"), Quantity.of(items.length)];
+  const first = must(items[0], "a piece");
+  const quantity = Quantity.of(items.length);
   return {
     rows: items.map((it) => it.row),
     op: importOf(first, reference, quantity),
@@ -77,8 +78,9 @@ function batchChange(
 
 function checkPiece({ row, part }: Stock): void {
   row.parse("serial", (it) => checkSerials([it]));
-  if (part.unit !== "pcs")
+  if (part.unit !== "pcs") {
     row.fail("serial", "only a part that is counted in whole pieces has serial numbers");
+  }
   const count = row.parse("quantity", (text) =>
     text ? quantityIn(parseMeasurement(row.amount("quantity")), "pcs") : 1,
   );
@@ -117,8 +119,9 @@ export async function planPieces(
       const serials = items.map(serialOf);
       const used = isPerPart ? undefined : await findUsedSerial(client, serials);
       if (used !== undefined) {
-        for (const { row } of items)
+        for (const { row } of items) {
           row.reject("serial", `its batch has ${used}, which you have already used. ${SHARED_SERIALS}`);
+        }
         continue;
       }
       changes.push(batchChange(client, items, serials, nextReference(series)));

@@ -83,11 +83,12 @@ async function findLots(client: TaskClient, items: readonly ListedStock[]) {
     const page = await collectPages((it) => client.api.call(listStock, { owner, part, ...it }), {
       limit: LISTED_LOTS_MAX,
     });
-    if (page.next !== undefined && isCounting(items[0]?.row))
+    if (page.next !== undefined && isCounting(items[0]?.row)) {
       throw new InputError(
         `you have more than ${LISTED_LOTS_MAX} lots`,
         `Count at most ${PART_QUERIES_MAX} parts in one file.`,
       );
+    }
     listed.push(...page.items);
   }
   const others = groupsOf(
@@ -97,8 +98,9 @@ async function findLots(client: TaskClient, items: readonly ListedStock[]) {
     bytesToKey,
   ).map(([version]) => ({ owner, version }));
   // Stock that was bought from a member belongs to the supplier's part.
-  for (const [at, own] of (await client.getMany(partMappings, others)).entries())
+  for (const [at, own] of (await client.getMany(partMappings, others)).entries()) {
     if (own && parts.has(bytesToKey(own))) parts.set(bytesToKey(must(others[at], "a part").version), own);
+  }
   const partOf = ({ version }: Lot) => version && parts.get(bytesToKey(version));
   const found = new Map(
     items.flatMap(({ known }) => (known ? [[bytesToKey(known.id), known] as const] : [])),
@@ -127,7 +129,8 @@ async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
   );
   const origins = new Map<string, Omit<HeldLot, "id" | "lot">>();
   for (const [at, root] of roots.entries()) {
-    const [origin, written] = [bytesToKey(root), headers[at]?.number ?? ""];
+    const origin = bytesToKey(root);
+    const written = headers[at]?.number ?? "";
     const number = countedNumberOf(written);
     origins.set(origin, {
       number,
@@ -141,8 +144,9 @@ async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
   for (const [at, root] of roots.entries()) {
     const { number, origin, imported } = must(origins.get(bytesToKey(root)), "the batch");
     const ids = surpluses[at]?.lots ?? [];
-    for (const key of ids.map(bytesToKey))
+    for (const key of ids.map(bytesToKey)) {
       origins.set(key, { surpluses: 0, ...origins.get(key), number, origin, imported, isFound: true });
+    }
     // A node's list can lag behind the last count, whose surplus must not be found twice.
     const id = ids.at(-1);
     const lot = id && !seen.has(bytesToKey(id)) && (await getIfReadable(client, lots, id));
@@ -212,10 +216,12 @@ async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
   const recorded = `the ledger has ${quantityText(totalHeld(stocked), shelf.part.unit)}`;
   let difference = quantity - totalHeld(stocked);
   if (difference === 0) return [];
-  if (stocked.some((it) => it.lot.positions))
+  if (stocked.some((it) => it.lot.positions)) {
     return `${recorded} with serial numbers, and the file does not say which pieces differ. Correct the batch by its serial numbers.`;
-  if (quantity > 0 && new Set(stocked.map((it) => it.number)).size > 1)
+  }
+  if (quantity > 0 && new Set(stocked.map((it) => it.number)).size > 1) {
     return `${recorded} in several batches, and the file does not say which one differs. Export the stock with its batch numbers.`;
+  }
   const changeOf = ({ id, lot, number, surpluses }: HeldLot, change: number): Change => ({
     rows: shelf.items.map((it) => it.row),
     op: op("lot.count", {
@@ -241,8 +247,9 @@ async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
     if (
       !best ||
       (best.lot.left === 0 && (await client.get(deliveredLots, { company: best.lot.owner, lot: best.id })))
-    )
+    ) {
       return "this stock has been despatched. Record its return, or give the row a new reference.";
+    }
     changes.push(changeOf(best, difference));
   } else {
     for (const it of stocked) {
@@ -250,8 +257,9 @@ async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
       if (change < 0) changes.push(changeOf(it, change));
       difference -= change;
     }
-    if (difference < 0)
+    if (difference < 0) {
       return `${recorded}, and jobs have reserved more than the file lists. End those jobs first.`;
+    }
   }
   return changes.map((it, at) => (at === 0 ? { ...it, count: countOf(shelf, quantity) } : it));
 }
@@ -336,10 +344,13 @@ export class Comparison {
     const unlisted = row.wasRefused ? [] : shelves.filter((it) => it.items.length === 0);
     const isComplete = items.every((it) => it.quantity !== undefined || it.row.has("serial"));
     for (const shelf of shelves.filter((it) => it.items.length > 0)) {
-      if (answer === "add") this.add(shelf);
-      else if (isCounting(row))
+      if (answer === "add") {
+        this.add(shelf);
+      } else if (isCounting(row)) {
         await this.count(shelf, answer === "replace" && isComplete && !row.wasRefused);
-      else this.check(shelf, unlisted.length > 0);
+      } else {
+        this.check(shelf, unlisted.length > 0);
+      }
     }
     if (answer === "add") return;
     this.unlisted.push(...unlisted);
@@ -350,20 +361,24 @@ export class Comparison {
       if (Array.isArray(counts)) this.counts.push(...counts);
       else isKept = true;
     }
-    if (isKept)
+    if (isKept) {
       items
         .find((it) => it.row.problem === undefined)
         ?.row.note("part", "the part has other batches, which the file does not list. They stay in stock.");
+    }
   }
 
   private add({ items, part }: Shelf): void {
-    for (const it of items)
-      if (isAdded(it)) this.added.add(it.row);
-      else if (it.known && it.quantity !== undefined && isChanged(it))
+    for (const it of items) {
+      if (isAdded(it)) {
+        this.added.add(it.row);
+      } else if (it.known && it.quantity !== undefined && isChanged(it)) {
         it.row.reject(
           "quantity",
           `the row was imported with ${quantityText(it.known.lot.registered, part.unit)}. Give additional stock a new reference, or set the default differences=count.`,
         );
+      }
+    }
   }
 
   /** Without an answer, only stock that cannot be on the ledger already is added. */
@@ -386,11 +401,12 @@ export class Comparison {
   }
 
   private noteSameTotal({ items }: Shelf): void {
-    for (const { row } of items.filter(isAdded))
+    for (const { row } of items.filter(isAdded)) {
       row.note(
         "quantity",
         "the ledger already has this stock. If it is additional, set the default differences=add.",
       );
+    }
   }
 
   private async count(whole: Shelf, isComplete: boolean): Promise<void> {
@@ -404,17 +420,20 @@ export class Comparison {
     };
     if (whole.held.length === 0 && items.every((it) => !it.known)) return this.add(whole);
     const invalid = items.find((it) => it.quantity === undefined);
-    if (invalid)
+    if (invalid) {
       return reject(`it can only be counted together with row ${invalid.row.number}, which was refused`);
-    const [listed, others] = [totalListed(items), new Set(otherLots(whole))];
+    }
+    const listed = totalListed(items);
+    const others = new Set(otherLots(whole));
     let shelf = whole;
     if (!isComplete && isPartial(whole)) {
       shelf = { ...whole, held: whole.held.filter((it) => !others.has(it)) };
       const omitted = `the ledger has ${quantityText(totalHeld([...others]), part.unit)} of this stock from rows that the file does not have`;
-      if (listed > totalHeld(shelf.held))
+      if (listed > totalHeld(shelf.held)) {
         return reject(
           `${omitted}. If the file lists all stock of its parts, set the default differences=replace.`,
         );
+      }
       items[0]?.row.note("quantity", `${omitted}, which stays in stock`);
     }
     // A new row keeps its own batch number and dates, unless its goods may have moved from another row.

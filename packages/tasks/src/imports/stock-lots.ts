@@ -19,8 +19,9 @@ import type { Row } from "./row.ts";
 export function stockIn(row: Row, parts: OwnParts, partners: PartnerList) {
   const part = parts.named(row);
   const isInstalled = row.has("installedIn");
-  if (isInstalled)
+  if (isInstalled) {
     row.note("installedIn", "the installation is not recorded, so the item is imported into quarantine");
+  }
   const terms = {
     version: part.version,
     number: row.text("batch", BATCH_NUMBER_BYTES_MAX),
@@ -76,8 +77,9 @@ export function requireSameStock(
   { lot, number, supplier }: ImportedLot,
 ): void {
   const dateText = (time: Nanos | undefined) => (time === undefined ? "" : timeToText(time));
-  if (lot.version === undefined || !equalBytes(lot.version, terms.version))
+  if (lot.version === undefined || !equalBytes(lot.version, terms.version)) {
     row.fail("part", "the row has changed: the ledger has another part or revision");
+  }
   const values = {
     batch: [number, terms.number],
     supplier: [
@@ -92,6 +94,7 @@ export function requireSameStock(
     Object.fromEntries(Object.entries(values).filter(([field]) => field === "batch" || row.cells.has(field))),
   );
   // The status may have changed on the ledger instead of in the file, so this is not an error.
-  if (terms.isQuarantined !== (lot.status === "QUARANTINED"))
+  if (terms.isQuarantined !== (lot.status === "QUARANTINED")) {
     row.note("status", `the lot is ${lot.status} on the ledger, and stays so`);
+  }
 }

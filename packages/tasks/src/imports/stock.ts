@@ -79,14 +79,16 @@ async function planLots(
     readable.map((it) => it.reference),
   );
   await checkEach(wanted, (item, at) => {
-    const [{ row }, known] = [item, imported[at]];
+    const { row } = item;
+    const known = imported[at];
     if (known === undefined) return;
     // A file of refused rows lacks the imported rows, so a corrected row can take the position of one of them.
-    if (row.wasRefused && derived.has(row) && !wasAccepted && !isCounting(row))
+    if (row.wasRefused && derived.has(row) && !wasAccepted && !isCounting(row)) {
       row.fail(
         "reference",
         'stock with this part, batch and location is already imported. If this row is additional stock, give it a new value in a column "reference". If it is a count, set the default differences=count.',
       );
+    }
     requireSameStock(item, known);
   });
   const amounts = new Map(
@@ -147,9 +149,11 @@ async function planStock(
   const isDerived = (row: Row) => !row.has("reference") && !row.has("serial");
   // The quantities of one row of the file also stay together.
   const groups = groupsOf(rows, (it) => (isDerived(it) ? keyOf(it) : String(it.number)));
-  for (const row of groups.flatMap((it) => it.slice(1)))
-    if (!row.addedColumn)
+  for (const row of groups.flatMap((it) => it.slice(1))) {
+    if (!row.addedColumn) {
       row.note("part", "an earlier row has the same part, batch and location, and both count");
+    }
+  }
   const partners = await PartnerList.read(client);
   const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");

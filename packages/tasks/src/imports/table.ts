@@ -55,10 +55,12 @@ async function parseRecords(name: string, content: string) {
   const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
   const text = content.slice(directive.length);
   const delimiter = named ?? separatorOf(text);
-  if (Math.max(countOf("\n", text), countOf("\r", text)) > LINES_MAX)
+  if (Math.max(countOf("\n", text), countOf("\r", text)) > LINES_MAX) {
     throw new InputError(`${name} has more than ${LINES_MAX} lines`, SPLIT);
-  if (countOf(delimiter, text) > CELLS_MAX)
+  }
+  if (countOf(delimiter, text) > CELLS_MAX) {
     throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
+  }
   try {
     // Some of KiCad's generators put a space between a comma and a quote.
     const isSpaced = delimiter === "," && /^[^"\n]{1,200}, "/m.test(text);
@@ -79,17 +81,20 @@ async function parseRecords(name: string, content: string) {
 
 async function parseSheets(file: FileInput): Promise<readonly Sheet[]> {
   const { name, source } = file;
-  if (source.size > FILE_BYTES_MAX)
+  if (source.size > FILE_BYTES_MAX) {
     throw new InputError(`${name} is larger than ${formatSize(FILE_BYTES_MAX)}`, SPLIT);
+  }
   const bytes = await readAllBytes(source.stream(0));
   const signature = String.fromCharCode(...bytes.subarray(0, 4));
   if (signature === "PK\x03\x04") return await readWorkbook(file);
-  if (signature === "\xd0\xcf\x11\xe0")
+  if (signature === "\xd0\xcf\x11\xe0") {
     throw new InputError(`${name} is in the old XLS format, or has a password`, SAVE_AS_CSV);
+  }
   const text = decodeText(bytes);
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
-  if (/^\s*<(\?xml|!doctype|html|table)/i.test(text))
+  if (/^\s*<(\?xml|!doctype|html|table)/i.test(text)) {
     throw new InputError(`${name} contains XML or HTML`, SAVE_AS_CSV);
+  }
   const records = await parseRecords(name, text);
   return [{ name, rows: records.map(({ cells }, at) => ({ number: at + 1, cells })) }];
 }

@@ -55,7 +55,8 @@ async function correctionOf(
   const differing = stated.filter((it) => !isConvertible(it.unit, part.unit));
   const unit = firstUnit(differing.map((it) => it.unit));
   if (unit === undefined) return undefined;
-  const [label, before] = [partLabel(part), formatUnit(part.unit)];
+  const label = partLabel(part);
+  const before = formatUnit(part.unit);
   const reject = (reason: string) => {
     for (const { row, fields } of differing) row.reject(fields.quantity, reason);
   };
@@ -77,21 +78,21 @@ async function correctionOf(
     );
     return undefined;
   }
-  const [description, rows] = [
-    `${label} from ${before} to ${formatUnit(unit)}`,
-    mentions.map((it) => it.row),
-  ];
+  const description = `${label} from ${before} to ${formatUnit(unit)}`;
+  const rows = mentions.map((it) => it.row);
   if (rows[0]?.raw("partUnits") === "correct") {
     parts.setUnit(part, unit);
-    for (const { row, fields } of mentions)
+    for (const { row, fields } of mentions) {
       row.note(fields.number, `the import corrects the unit of ${description}`);
+    }
   } else {
     // The part's own bill waits too, because importing it would fix the old unit.
-    for (const { row, fields } of mentions)
+    for (const { row, fields } of mentions) {
       row.reject(
         fields.number,
         `an unused part has another unit. To change ${description}, set the default partUnits=correct.`,
       );
+    }
   }
   return { ...partCorrection(rows, part.version, { ...part, unit }), description };
 }

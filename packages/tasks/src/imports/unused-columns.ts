@@ -124,8 +124,9 @@ function hasLengths({ rows, table }: Inspected, counted: readonly Row[], column:
   if (
     mostly(filled, (it) => isLength(splitLength(it)[1]) || /^\d[\d ./'′-]*['"′″]$/.test(it)) &&
     !isDimension
-  )
+  ) {
     return true;
+  }
   if (!mostly(filled, (it) => NUMBER.test(it) && dateMeanings(it).length === 0)) return false;
   if (LENGTH_NAME.test(column.key)) return true;
   if (OTHER_AMOUNT.test(column.key) || isColumnName(name) || /[$€£%]/.test(column.name)) return false;
@@ -139,8 +140,9 @@ function hasLengths({ rows, table }: Inspected, counted: readonly Row[], column:
     measured.length > 0 &&
     measured.every(isCount) &&
     (isBeforeUnit || measured.length === withValue.length)
-  )
+  ) {
     return true;
+  }
   // Pieces of different lengths would be added up.
   const lines = counted.filter((it) => it.has("component") && !it.cells.has("level"));
   const groups = groupsOf(lines, (it) => `${it.raw("part")}\n${it.raw("component")}`);

@@ -31,8 +31,9 @@ function normalizeAmount(row: Row, field: string, unitField: string, unitOf: Uni
   const stated = row.cells.get(unitField)?.isDefault ? "" : row.raw(unitField);
   // "4x" counts whatever the unit column names.
   const unit = /^[x×]$/i.test(spelling) && stated ? stated : unitOf(spelling) || inHeader;
-  if (spelling === "" && unit && stated && unit !== stated)
+  if (spelling === "" && unit && stated && unit !== stated) {
     row.reject(unitField, `the unit is ${stated}, but the header of the ${field} says ${unit}`);
+  }
   if (unit) row.set(field, `${number} ${unit}`);
 }
 
@@ -54,11 +55,13 @@ export function normalizeUnits(
   const isInvenTreeCount = detection.system === "InvenTree" && detection.hasColumn(".*units");
   for (const row of rows) {
     const isPlaced = detection.isBoard && (row.has("designators") || row.has("footprint"));
-    if (!row.has("unit") && (isPlaced || isInvenTreeCount))
+    if (!row.has("unit") && (isPlaced || isInvenTreeCount)) {
       row.cells.set("unit", { column: "unit", text: "pcs", isDefault: true });
+    }
     for (const field of ["unit", "perUnit"]) if (row.has(field)) row.set(field, unitOf(row.raw(field)));
-    for (const [field, unitField] of Object.entries(AMOUNTS))
+    for (const [field, unitField] of Object.entries(AMOUNTS)) {
       if (row.has(field)) normalizeAmount(row, field, unitField, unitOf, headerUnit(row, field));
+    }
   }
   return [...unknown].slice(0, UNIT_QUESTIONS_MAX).map((subject) => ({
     text: `Which unit is ${JSON.stringify(subject)}?`,
@@ -82,19 +85,22 @@ function headerUnit(row: Row, field: string): string | undefined {
 /** Applies what the header of the quantity says about its scale. */
 export function applyHeaderScale(row: Row, kind: Kind): void {
   const column = row.cells.get("quantity")?.column ?? "";
-  if (SCALED.test(column))
+  if (SCALED.test(column)) {
     row.reject(
       "quantity",
       "the header describes percentages or multiples. Use a column with plain quantities.",
     );
+  }
   const [, count, word = ""] = PER_OUTPUT.exec(column) ?? [];
-  if (kind === "bills" && count !== undefined && !row.has("per"))
+  if (kind === "bills" && count !== undefined && !row.has("per")) {
     row.cells.set("per", { column: "per", text: `${count} ${word}`.trim() });
+  }
 }
 
 function multiplyQuantity(row: Row, field: string, unit: string): void {
   const amountIn = (name: string) => row.parse(name, () => parseMeasurement(row.amount(name)));
-  const [count, size] = [amountIn("quantity"), amountIn(field)];
+  const count = amountIn("quantity");
+  const size = amountIn(field);
   if (size.digits === 0n) row.fail(field, "the size is zero");
   const text = `${decimalText(count.digits * size.digits, count.decimals + size.decimals)} ${unit}`.trim();
   row.cells.set("quantity", { column: "quantity", ...row.cells.get("quantity"), text, isNumber: true });
@@ -115,8 +121,9 @@ export async function applyLengths(
     const field = "length";
     if (!/[1-9]/.test(row.raw(field)) || !/^[^-−]+$/.test(row.raw("quantity"))) return;
     const unit = row.raw("unit");
-    if (!mayCountPieces(splitAmount(row.raw("quantity"))[1], unit))
+    if (!mayCountPieces(splitAmount(row.raw("quantity"))[1], unit)) {
       return row.note(field, "the row does not count pieces, so its quantity stays as it is");
+    }
     if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
     const column = row.cells.get(field)?.column ?? field;
     const [written, spelling] = splitLength(row.raw(field));
@@ -167,15 +174,18 @@ export function normalizePrice(row: Row): void {
   if (sign === null) return;
   row.set("price", row.raw("price").replace(CURRENCY, ""));
   const code = CURRENCY_SIGNS[sign[0].trim()] ?? sign[0].trim();
-  if (!row.has("currency")) row.set("currency", code);
-  else if (code && code !== row.raw("currency").toUpperCase())
+  if (!row.has("currency")) {
+    row.set("currency", code);
+  } else if (code && code !== row.raw("currency").toUpperCase()) {
     row.reject("price", `the price is in ${code}, but the order is not`);
+  }
 }
 
 export function normalizeStockStatus(row: Row): void {
   const key = keyOf(row.raw("status"));
-  for (const [status, words] of Object.entries(STOCK_STATUSES))
+  for (const [status, words] of Object.entries(STOCK_STATUSES)) {
     if (rankIn(words, key) >= 0) row.set("status", status);
+  }
 }
 
 /** Sets the notation of every row, or asks for it. */

@@ -98,12 +98,13 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
 
 export async function readReceiptCharge(client: TaskClient, id: Id<"ship">): Promise<Charge> {
   const receipt = await getIfReadable(client, receiptCharges, id);
-  if (receipt === undefined)
+  if (receipt === undefined) {
     throw new InputError(
       `shipment ${shortId("ship", id)} has no charge that you can read`,
       "Name a received shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
+  }
   return await (receipt.invoice ? readInvoiceCharge(client, receipt.invoice) : purchaseCharge(client, id));
 }
 
@@ -134,12 +135,13 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
   const outcome = await client.get(orderOutcomes, id);
   const { terms, status } = order;
   const name = `order ${shortId("ordr", id)}`;
-  if (outcome?.kind !== "settled")
+  if (outcome?.kind !== "settled") {
     throw new InputError(
       `${name} is ${status}, not SETTLED`,
       "Only a settled order has an invoice.",
       "WRONG_STATUS",
     );
+  }
   const amounts = amountsOf(order, outcome);
   if (amounts.total === 0) {
     const advice = outcome.invoice && `Export its invoice ${idToText("inv", outcome.invoice)} instead.`;
@@ -149,7 +151,8 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
       "NOTHING_CHARGED",
     );
   }
-  const [fees, shipping] = [outcome.inspection, outcome.charges?.shipping ?? 0];
+  const fees = outcome.inspection;
+  const shipping = outcome.charges?.shipping ?? 0;
   const money = (amount: number) => client.money(amount, terms.currency);
   const notes = [
     fees > 0 && `The buyer also paid ${await money(fees)} to the inspector. That amount is not included.`,

@@ -19,18 +19,20 @@ export async function purchaseCharge(
 ): Promise<Charge> {
   const { charge, order, currency, rows, total } = await readChargedLines(client, shipment, note?.lines);
   const { endedAt, reference } = await client.require(shipments, shipment);
-  if (total === undefined)
+  if (total === undefined) {
     throw new InputError(
       `you cannot read a price for every line of ${order?.reference ?? reference}`,
       "If the prices are hidden, export with a key that can open them.",
       "NOTHING_CHARGED",
     );
+  }
   const [taxBps, ...otherRates] = new Set(rows.flatMap((it) => it.price?.vatBps ?? []));
-  if (otherRates.length > 0)
+  if (otherRates.length > 0) {
     throw new InputError(
       `the goods of ${reference} have different VAT rates, but an export has only one`,
       "Issue this document in your accounting system.",
     );
+  }
   const isPaidOutside = order?.payment.kind === "outside";
   return {
     id: idToText("ship", shipment),

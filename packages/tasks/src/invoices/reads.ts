@@ -50,10 +50,11 @@ async function describePart(client: TaskClient, part: Receivable, isTradable: (u
       `Offered to ${await name(offer.to)} ${terms}${withRecourse(offer)}, until ${formatDeadline(offer.until)}.`,
     );
   }
-  if (pledge !== undefined)
+  if (pledge !== undefined) {
     notes.push(
       `Pledged to ${await name(pledge.financier)} for ${await client.money(pledge.owed, currency)}${withRecourse(pledge)}.`,
     );
+  }
   if (recourse !== undefined) notes.push(`Bought from ${await name(recourse)} with recourse.`);
   return notes;
 }

@@ -25,12 +25,13 @@ export async function findLots(client: TaskClient, text: string): Promise<readon
   if (/^(?:unit|ship)1/.test(text)) return [];
   const query = { owner: await client.me(), batchNumber: text, signal: client.signal };
   const { items: found } = await collectPages((page) => client.api.call(listStock, { ...query, ...page }));
-  if (new Set(found.map(({ record }) => record.version && idToText("vers", record.version))).size > 1)
+  if (new Set(found.map(({ record }) => record.version && idToText("vers", record.version))).size > 1) {
     throw new InputError(
       `several parts have a batch ${JSON.stringify(text)}`,
       "Name the lots by their ids.",
       "AMBIGUOUS",
     );
+  }
   return found
     .toSorted((a, b) => (a.record.positions?.[0]?.first ?? 0) - (b.record.positions?.[0]?.first ?? 0))
     .map((it) => it.id);
@@ -42,8 +43,9 @@ export async function lotItems(client: TaskClient, id: Id<"lot">, base: string):
   const token = idToText("lot", lot.batch ?? id);
   const gtin = await lotGtin(client, lot.batch ?? id).catch(ignoreDenial);
   // Raw material has no passport, so its code is only its id.
-  if (lot.batch === undefined)
+  if (lot.batch === undefined) {
     return [{ title: lot.class, maker: "", batch: shortId("lot", id), gtin, token, url: token }];
+  }
   const { version, maker, number } = must(await client.get(batches, lot.batch), "the lot's batch");
   const texts = {
     title: await versionTitle(client, version),
@@ -61,7 +63,9 @@ export async function lotItems(client: TaskClient, id: Id<"lot">, base: string):
 export async function pieceItem(client: TaskClient, text: string, base: string): Promise<Item> {
   const piece = await findPiece(client, text);
   if (piece?.status !== "IN_STOCK") throw new InputError(`${text} is not in your stock`, "", "NOT_FOUND");
-  const [{ serial }, { batch }, token] = [piece, piece.token, tokenToText(piece.token)];
+  const { serial } = piece;
+  const { batch } = piece.token;
+  const token = tokenToText(piece.token);
   const { version, maker, number } = must(await client.get(batches, batch), "the piece's batch");
   const ofBatch = await lotGtin(client, batch).catch(ignoreDenial);
   const gtin = ofBatch && isGs1Text(serial) ? { ...ofBatch, serial } : undefined;
@@ -71,11 +75,10 @@ export async function pieceItem(client: TaskClient, text: string, base: string):
 
 export async function unitItem(client: TaskClient, text: string, base: string): Promise<Item> {
   const { id, record } = await resolveUnit(client, text);
-  const [token, gtin] = [idToText("unit", id), await unitGtin(client, id)];
-  const [title, maker] = [
-    await versionTitle(client, record.version),
-    await participantName(client, record.maker),
-  ];
+  const token = idToText("unit", id);
+  const gtin = await unitGtin(client, id);
+  const title = await versionTitle(client, record.version);
+  const maker = await participantName(client, record.maker);
   return { title, maker, serial: record.serial, gtin, token, url: labelUrl(base, token, gtin) };
 }
 
@@ -86,15 +89,14 @@ export async function logisticUnits(
 ): Promise<readonly LogisticUnit[]> {
   const { reference } = shipment;
   const { goods, pallets, problem } = await readPacking(client, shipment);
-  if (pallets.length === 0)
+  if (pallets.length === 0) {
     throw new InputError(
       `the shipment ${reference} lists no pallets`,
       problem ?? "A shipment gets SSCCs if it is despatched with a quantity per pallet or case.",
     );
-  const [sender, receiver] = [
-    await participantName(client, shipment.sender),
-    await participantName(client, shipment.receiver),
-  ];
+  }
+  const sender = await participantName(client, shipment.sender);
+  const receiver = await participantName(client, shipment.receiver);
   const unitOf = (title: string, sscc: string, contents: readonly Content[]) => ({
     title,
     sscc,

@@ -31,23 +31,26 @@ export interface LabelRequest {
 async function readGoods(client: TaskClient, goods: readonly string[], base: string) {
   const found: (Item | LogisticUnit)[] = [];
   const add = (more: readonly (Item | LogisticUnit)[]) => {
-    if (found.length + more.length > LABELS_MAX)
+    if (found.length + more.length > LABELS_MAX) {
       throw new InputError(`one file holds at most ${LABELS_MAX} labels`, "Print fewer goods at once.");
+    }
     for (const it of more) found.push(it);
   };
   for (const text of goods) {
     const lots = await findLots(client, text);
     for (const lot of lots) add(await lotItems(client, lot, base));
     if (lots.length > 0) continue;
-    if (text.startsWith("ship1") || (await candidates(client, shipments, text)).length > 0)
+    if (text.startsWith("ship1") || (await candidates(client, shipments, text)).length > 0) {
       add(await logisticUnits(client, (await findShipment(client, text)).record));
-    else
-      for (const unit of expandSerials([text]))
+    } else {
+      for (const unit of expandSerials([text])) {
         add([
           await preferring(unitItem(client, unit, base), () => pieceItem(client, unit, base)).catch(
             notFound(unit),
           ),
         ]);
+      }
+    }
   }
   return found;
 }
@@ -84,19 +87,22 @@ export async function printLabels(
   labelsMax = LABELS_MAX,
   toPdf = async (labels: readonly Label[]) => (await import("./pdf.ts")).labelsToPdf(labels),
 ): Promise<{ readonly bytes: Uint8Array; readonly count: number }> {
-  if (!BASE_URL.test(url))
+  if (!BASE_URL.test(url)) {
     throw new InputError(
       `invalid address for labels: ${url}`,
       "Use an http or https URL of up to 80 characters, without ? and #.",
     );
+  }
   const found = await readGoods(client, goods, url);
   const chosen = serials.length === 0 ? found : selectSerials(found, serials);
-  if (chosen.length > labelsMax)
+  if (chosen.length > labelsMax) {
     throw new InputError(`one file holds at most ${labelsMax} labels`, "Choose a range of serial numbers.");
+  }
   const labels = chosen.map((it) => ("sscc" in it ? logisticLabel(it) : itemLabel(it, barcode)));
   if (labels.length === 0) throw new InputError("there is nothing to label", "Name goods that are in stock.");
-  if (new Set(labels.map((it) => it.width)).size > 1)
+  if (new Set(labels.map((it) => it.width)).size > 1) {
     throw new InputError("the labels of pallets and of items differ in size", "Print shipments separately.");
+  }
   const bytes = format === "zpl" ? utf8ToBytes(labelsToZpl(labels, dpi)) : await toPdf(labels);
   return { bytes, count: labels.length };
 }

@@ -35,11 +35,12 @@ const SSCC_MODULES = 156;
 function stack(x: number, top: number, width: number, blocks: readonly Block[]): readonly TextLine[] {
   const lines: TextLine[] = [];
   let y = top;
-  for (const [content, size, linesMax, isBold = false] of blocks)
+  for (const [content, size, linesMax, isBold = false] of blocks) {
     for (const text of wrapText(content.replace(/[\p{Cc}\p{Cf}\p{Cs}]/gu, ""), size, linesMax, width)) {
       y += size * LINE_SPACING;
       lines.push({ text, x, y, size, isBold });
     }
+  }
   return lines;
 }
 

@@ -17,8 +17,9 @@ async function modulesOf({ type, data }: Barcode): Promise<Modules> {
   // The named export `raw` is a symbology, and not this function.
   const { default: bwip } = await import("bwip-js/generic");
   const symbol = must(bwip.raw(type, text, { parsefnc: isGs1 })[0], "a symbol");
-  if ("sbs" in symbol)
+  if ("sbs" in symbol) {
     return [symbol.sbs.flatMap((length, at) => Array.from({ length }, () => at % 2 === 0))];
+  }
   const { pixs, pixx, pixy } = symbol;
   return Array.from({ length: pixy }, (_, y) => pixs.slice(y * pixx, (y + 1) * pixx).map(Boolean));
 }
@@ -57,7 +58,8 @@ async function drawLabel({ barcode, lines }: Label, encode: (text: string) => st
 /** All labels must have the same size. */
 export async function labelsToPdf(labels: readonly Label[]): Promise<Uint8Array> {
   const { width, height } = must(labels[0], "a label");
-  const [columns, rows] = [Math.floor(SHEET.width / width), Math.floor(SHEET.height / height)];
+  const columns = Math.floor(SHEET.width / width);
+  const rows = Math.floor(SHEET.height / height);
   const top = (SHEET.height + rows * height) / 2;
   const pdf = await PDFDocument.create();
   const regular = pdf.embedStandardFont(StandardFonts.Helvetica);
@@ -66,7 +68,8 @@ export async function labelsToPdf(labels: readonly Label[]): Promise<Uint8Array>
   for (let first = 0; first < labels.length; first += columns * rows) {
     const content = [`${POINTS_PER_MM} 0 0 ${POINTS_PER_MM} 0 0 cm`];
     for (const [at, label] of labels.slice(first, first + columns * rows).entries()) {
-      const [x, y] = [(at % columns) * width, top - Math.floor(at / columns) * height];
+      const x = (at % columns) * width;
+      const y = top - Math.floor(at / columns) * height;
       content.push(`q 1 0 0 1 ${x} ${y} cm`, await drawLabel(label, encode), "Q");
     }
     const { node } = pdf.addPage(PageSizes.A4);

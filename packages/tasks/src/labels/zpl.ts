@@ -17,8 +17,9 @@ function barcodeCommand(
 ): string {
   const withFnc1 = (fnc1: string) => (typeof data === "string" ? data : data.map((it) => fnc1 + it).join(""));
   // ">;" starts code set C.
-  if (type === "code128")
+  if (type === "code128") {
     return `^BY${dots(BAR_MODULE)}^BCN,${dots(height)},N,N,N${field(`>;${withFnc1(">8")}`)}`;
+  }
   // The escape character "|" is valid neither in GS1 data nor in a URL.
   if (type === "datamatrix") return `^BXN,${dots(DATA_MATRIX_MODULE)},200,,,,|${field(withFnc1("|1"))}`;
   const text = withFnc1("");

@@ -9,7 +9,8 @@ import { ensureMessageKey } from "./keys.ts";
 import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 
 export async function blockedSenders(client: TaskClient): Promise<readonly Id<"acct">[]> {
-  const [me, blocked] = [await client.me(), new Map<string, Id<"acct">>()];
+  const me = await client.me();
+  const blocked = new Map<string, Id<"acct">>();
   for (const { topic, author } of await readHeaders(client, { kinds: ["block"] })) {
     if (topic.kind !== "block" || !equalBytes(author, me)) continue;
     if (topic.isBlocked) blocked.set(bytesToHex(topic.id), topic.id);

@@ -75,10 +75,12 @@ async function entryOf(client: TaskClient, message: Message, subject: Subject): 
     rejected: 0,
   };
   if (subject.kind !== "order") return entry;
-  if (body.kind === "address" || body.kind === "destination")
+  if (body.kind === "address" || body.kind === "destination") {
     return { ...entry, isOrderAddress: matchesOrder(body, await client.require(orders, subject.id)) };
+  }
   if (body.kind !== "evidence") return entry;
-  const [verifier, shown] = [new MessageVerifier(client), new Map<string, ConversationEntry>()];
+  const verifier = new MessageVerifier(client);
+  const shown = new Map<string, ConversationEntry>();
   const { buyer, maker } = (await client.require(orders, subject.id)).terms;
   for (const item of body.items) {
     const { topic, from, to } = item.header;
@@ -86,8 +88,9 @@ async function entryOf(client: TaskClient, message: Message, subject: Subject): 
     const isOfOrder =
       (topic.kind === "order" || topic.kind === "address") && equalBytes(topic.id, subject.id);
     const verified = isOfOrder && isBetweenParties ? await verifier.verify(item) : undefined;
-    if (verified !== undefined && verified.body.kind !== "evidence")
+    if (verified !== undefined && verified.body.kind !== "evidence") {
       shown.set(verified.id, await entryOf(client, verified, subject));
+    }
   }
   const inOrder = [...shown.values()].sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
   return { ...entry, shown: inOrder, rejected: body.items.length - shown.size };
@@ -127,8 +130,9 @@ interface SubjectChoice {
 
 /** With none of the three, the subject is an enquiry. */
 export function chosenSubject({ order, rfq, isApplication = false }: SubjectChoice): Subject {
-  if ([order !== undefined, rfq !== undefined, isApplication].filter(Boolean).length > 1)
+  if ([order !== undefined, rfq !== undefined, isApplication].filter(Boolean).length > 1) {
     throw new InputError("a message has only one subject", "Choose an order, an RFQ or an application.");
+  }
   if (order !== undefined) return { kind: "order", id: order };
   return rfq === undefined ? { kind: isApplication ? "application" : "enquiry" } : { kind: "rfq", id: rfq };
 }

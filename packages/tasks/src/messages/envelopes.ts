@@ -52,8 +52,9 @@ export interface Message extends SignedPlaintext {
 /** Throws if a field is empty, too long or malformed. The error names the field but not its value. */
 export function requireValidBody(body: MessageBody): void {
   const checked = validate(messageBody, body);
-  if (isRejection(checked))
+  if (isRejection(checked)) {
     throw new InputError(`the ${body.kind} is invalid: ${checked}`, "Check for empty and very long fields.");
+  }
 }
 
 /** MS-9: a managed account can send only an address, which it signs with its device's key. */

@@ -56,11 +56,14 @@ export const showToArbiter = task({
       .positional(),
   },
   async execute(client, { order }) {
-    const [record, me] = [await client.require(orders, order), await client.me()];
-    if (!isDisputed(record))
+    const record = await client.require(orders, order);
+    const me = await client.me();
+    if (!isDisputed(record)) {
       throw new InputError("the order is not disputed", "Open a dispute first.", "WRONG_STATUS");
+    }
     const { buyer, maker } = record.terms;
-    const [to, peer] = [currentArbiter(record), equalBytes(me, buyer) ? maker : buyer];
+    const to = currentArbiter(record);
+    const peer = equalBytes(me, buyer) ? maker : buyer;
     const messages = await readMessages(client, { kinds: ["order", "address"], id: order, peer });
     // The other party could otherwise send an item that is too large to pass on.
     const items = messages.filter((it) => it.body.kind !== "evidence");
@@ -69,12 +72,13 @@ export const showToArbiter = task({
     const shown = new Set(
       earlier.flatMap((it) => (equalBytes(it.header.to, to) ? it.shown : [])).map((it) => it.id),
     );
-    for (const part of inParts(items.filter((it) => !shown.has(it.id))))
+    for (const part of inParts(items.filter((it) => !shown.has(it.id)))) {
       await postMessage(client, {
         topic: { kind: "order", id: order },
         to,
         body: { kind: "evidence", items: part },
       });
+    }
     return { to, count: items.length };
   },
   report: async ({ client, result: { to, count } }) =>

@@ -105,7 +105,8 @@ export async function managedAccountOf(client: TaskClient): Promise<Id<"acct"> |
 
 /** MS-14: the managed account whose key the client has, if it is an integration server. */
 export async function serverAccountOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
-  const [account, company] = [await managedAccountOf(client), await client.me()];
+  const account = await managedAccountOf(client);
+  const company = await client.me();
   const scope =
     account && (await withProvenState(client, (state) => currentDelegation(state, company, account)));
   return scope && coversAddresses(scope) ? account : undefined;
@@ -196,10 +197,11 @@ async function registration(
   const { signer, own, orders, addresses } = keyPairsOf(client, secret);
   const isOnRecord =
     previous && latest && equalBytes(keyPairsOf(client, previous).signer.publicKey, latest.signingKey);
-  if (latest !== undefined && !isOnRecord)
+  if (latest !== undefined && !isOnRecord) {
     client.warn(
       "Your earlier key is not available, so your earlier messages and saved secrets stay unreadable.",
     );
+  }
   return op("participant.setMessageKey", {
     signingKey: signer.publicKey,
     encryptionKey: own.publicKey,
@@ -228,12 +230,13 @@ async function register(client: TaskClient, run: Run, owner: Id<"acct">): Promis
   const signer = client.options.for && (await client.signer());
   const build = async () => {
     const secret = await unlockMessageSecret(client);
-    if (secret === undefined)
+    if (secret === undefined) {
       throw new InputError(
         "this key cannot derive message keys",
         "Use your participant key.",
         "NO_MESSAGE_KEY",
       );
+    }
     const latest = await client.get(messageKeys, owner);
     return await registration(client, latest, secret, latest && (await secretOfLocalKey(client, latest)));
   };

@@ -171,13 +171,14 @@ async function keysOf(
   if (equalBytes(mailbox, account)) return keys(kind);
   const shared = await readMessages(client, { mailbox: account, kinds: ["orderKeys"], peer: mailbox });
   const { body } = shared.findLast((it) => equalBytes(it.header.author, mailbox)) ?? {};
-  if (body?.kind !== "orderKeys")
+  if (body?.kind !== "orderKeys") {
     throw new InputError(
       "the company has not shared its order messages with you yet",
       "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
       "NO_MESSAGE_KEY",
       { fix: { ...suggest("participant.message.share"), by: "The company" } },
     );
+  }
   const pairs = body.secrets.map((it) => encryptionKeyPairOf(it));
   return kind === "address" && !isServer ? pairs.map((it) => addressKeyOf(client, it)) : pairs;
 }
@@ -209,7 +210,8 @@ export async function openEnvelopes(
   const opened = openedByClient.get(client) ?? new Map<string, Message>();
   openedByClient.set(client, opened);
   if (opened.size > OPENED_MAX) opened.clear();
-  const [verifier, found] = [new MessageVerifier(client), new Map<string, Message>()];
+  const verifier = new MessageVerifier(client);
+  const found = new Map<string, Message>();
   const keysByKind = new Map<Topic["kind"], readonly EncryptionKeyPair[]>();
   const keysFor = async ({ kind }: Topic) => {
     const keys = keysByKind.get(kind) ?? (await keysOf(client, mailbox, kind));
@@ -242,7 +244,8 @@ export async function readHeaders(
   const signed = signedByClient.get(client) ?? new Set<string>();
   signedByClient.set(client, signed);
   if (signed.size > OPENED_MAX) signed.clear();
-  const [verifier, found] = [new MessageVerifier(client), new Map<string, MessageHeader>()];
+  const verifier = new MessageVerifier(client);
+  const found = new Map<string, MessageHeader>();
   for (const it of await listEnvelopes(client, selection, false)) {
     const id = bytesToHex(messageId(client, it.header));
     if (!signed.has(id) && !(await verifier.isSigned(it))) continue;

@@ -117,9 +117,11 @@ export async function sendAddress(
   address: DeliveryAddress,
   salt: Uint8Array,
 ): Promise<void> {
-  const [record, body] = [await client.require(orders, order), addressBody(address, salt)];
-  if (!matchesOrder(body, record))
+  const record = await client.require(orders, order);
+  const body = addressBody(address, salt);
+  if (!matchesOrder(body, record)) {
     throw new InputError("the order was placed for another address", "Send the address of the order.");
+  }
   const sent = await readMessages(client, { kinds: ["address"], id: order });
   // The town comes second, so a maker that sees it can expect the address.
   for (const part of [body, destinationOf(body)]) {
@@ -137,7 +139,8 @@ export async function sendAddressAsManaged(
   address: DeliveryAddress,
   salt: Uint8Array,
 ): Promise<void> {
-  const [{ terms }, full] = [await client.require(orders, order), addressBody(address, salt)];
+  const { terms } = await client.require(orders, order);
+  const full = addressBody(address, salt);
   for (const body of [full, destinationOf(full)]) {
     const topic = { kind: "address", id: order, isFull: body.kind === "address" } as const;
     const draft = { topic, to: terms.maker, body };
@@ -145,8 +148,9 @@ export async function sendAddressAsManaged(
     await run.remember(`${body.kind} sent`, async () => {
       await storeEnvelope(client, sealed).catch(async (error: unknown) => {
         // The envelope of an earlier attempt can be too old, or be signed with a key that has expired.
-        if (!(error instanceof ApiError && ["MESSAGE_TIME", "MESSAGE_SIGNATURE"].includes(error.code)))
+        if (!(error instanceof ApiError && ["MESSAGE_TIME", "MESSAGE_SIGNATURE"].includes(error.code))) {
           throw error;
+        }
         await postMessage(client, draft);
       });
       return Uint8Array.of(1);
@@ -156,28 +160,34 @@ export async function sendAddressAsManaged(
 
 async function bodiesFrom(client: TaskClient, messages: readonly Message[], sender: Id<"acct">) {
   const bodies: MessageBody[] = [];
-  for (const { header, body } of messages)
+  for (const { header, body } of messages) {
     if (equalBytes(header.from, sender) && (await isAuthorConfirmed(client, header))) bodies.push(body);
+  }
   return bodies;
 }
 
 /** The delivery address, for the order's buyer or maker. Only what the order's digest commits to is returned. */
 export async function readAddress(client: TaskClient, order: Id<"ordr">): Promise<AddressReading> {
   const record = await client.require(orders, order);
-  if ((await serverAccountOf(client)) !== undefined && (await client.get(orderOutcomes, order)) !== undefined)
+  if (
+    (await serverAccountOf(client)) !== undefined &&
+    (await client.get(orderOutcomes, order)) !== undefined
+  ) {
     throw new InputError(
       "the order has ended, so a server can no longer read its address",
       "Read it in the web app, or with the company's key.",
       "WRONG_STATUS",
     );
+  }
   const envelopes = await listEnvelopes(client, { kinds: ["address"], id: order }, true);
   // The digest authenticates a match from any sender. Only the buyer's own messages can be a mismatch.
   const matching = (await unverifiedBodies(client, envelopes)).flatMap((body) =>
     (body.kind === "address" || body.kind === "destination") && matchesOrder(body, record) ? [body] : [],
   );
   const { address } = matching.find((it) => it.kind === "address") ?? {};
-  if (address !== undefined)
+  if (address !== undefined) {
     return { status: "complete", address, town: address.town, country: address.country };
+  }
   const destination = matching.find((it) => it.kind === "destination");
   const messages = await openEnvelopes(client, envelopes, await client.me());
   const sent = await bodiesFrom(client, messages, record.terms.buyer);
@@ -213,11 +223,12 @@ async function sendDetails(
 
 /** Throws if a field is invalid. Call it before the transaction that ships the order. */
 export function trackingBody({ carrier, number, link }: Tracking): BodyOf<"tracking"> {
-  if (link && isRejection(validate(trackingLink, link)))
+  if (link && isRejection(validate(trackingLink, link))) {
     throw new InputError(
       "the tracking link is invalid",
       "Enter the whole link, starting with https://, or leave it out.",
     );
+  }
   const body = { kind: "tracking", carrier, number, link: link || undefined } as const;
   requireValidBody(body);
   return body;
@@ -225,7 +236,8 @@ export function trackingBody({ carrier, number, link }: Tracking): BodyOf<"track
 
 /** Sends the shipment's details to the buyer, unless they are the latest that the maker has sent. */
 export async function sendTracking(client: TaskClient, order: Id<"ordr">, tracking: Tracking): Promise<void> {
-  const [body, last] = [trackingBody(tracking), await readTracking(client, order)];
+  const body = trackingBody(tracking);
+  const last = await readTracking(client, order);
   if (last?.carrier === body.carrier && last.number === body.number && last.link === body.link) return;
   await sendDetails(client, order, "buyer", body);
 }
@@ -257,6 +269,7 @@ export async function readPartDetails(
   if (body === undefined) return undefined;
   const { fileName, unit, isWatertight } = body;
   const [x = 0, y = 0, z = 0] = body.size.map(Number);
-  const [volume, surface] = [Number(body.volume), Number(body.surface)];
+  const volume = Number(body.volume);
+  const surface = Number(body.surface);
   return { fileName, unit, size: [x, y, z], volume, surface, isWatertight };
 }

@@ -30,7 +30,8 @@ export async function shareOrderKeys(
   people?: readonly Id<"acct">[],
 ): Promise<readonly Id<"acct">[]> {
   if (client.options.for !== undefined) return [];
-  const [from, recipients] = [await client.me(), people ?? (await defaultRecipients(client))];
+  const from = await client.me();
+  const recipients = people ?? (await defaultRecipients(client));
   const keyring = recipients.length === 0 ? undefined : await findKeyring(client);
   if (keyring === undefined) return [];
   const shared: Id<"acct">[] = [];

@@ -7,7 +7,8 @@ type Count = Extract<Op, { readonly kind: "lot.count" }>;
 
 /** Undefined if a total would hide something, such as a loss in one lot behind a surplus in another. */
 async function sumOf(client: TaskClient, first: Count, second: Count): Promise<Count | undefined> {
-  const [recorded, quantity] = [first.recorded + second.recorded, first.quantity + second.quantity];
+  const recorded = first.recorded + second.recorded;
+  const quantity = first.quantity + second.quantity;
   const isOffset = (first.quantity - first.recorded) * (second.quantity - second.recorded) < 0;
   const hasTerms = (first.number ?? first.licence ?? first.maxPerUnit) !== undefined;
   if (isOffset || hasTerms || first.reason !== second.reason) return undefined;

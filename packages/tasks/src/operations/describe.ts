@@ -65,8 +65,9 @@ const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
 const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
 
 function titleOf(op: Op, { notes }: FieldOptions): string {
-  if (op.kind === "file.register")
+  if (op.kind === "file.register") {
     return `Your ${notes?.size ? "text" : "file"} is ${op.encryption ? "stored encrypted" : "published. Anyone can read it"}`;
+  }
   return TITLES_WITH_FIELDS[op.kind] ?? operationTitle(op.kind);
 }
 
@@ -136,8 +137,9 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
   const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
   const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
   const decisive = DECISIVE_FIELDS[op.kind];
-  if (decisive !== undefined && Object(op)[decisive] === undefined)
+  if (decisive !== undefined && Object(op)[decisive] === undefined) {
     lines.push({ name: decisive, label: decisive, value: "none" });
+  }
   const title = titleOf(op, options).replaceAll(/\{(\w+)\}/g, (_, name) => {
     const at = lines.findIndex((it) => it.name === name);
     const value = at < 0 ? "" : (lines.splice(at, 1)[0]?.value ?? "");
@@ -201,8 +203,9 @@ async function withNames(subjects: Subjects, summary: Summary, ops: readonly Op[
   const ids = ops.flatMap((it) => idsIn(registry.operationSchema.shape, it));
   const named = async (text: string, beside?: string) => {
     let result = text;
-    for (const [kind, id] of SHORT_ID.test(text) ? ids : [])
+    for (const [kind, id] of SHORT_ID.test(text) ? ids : []) {
       result = await subjects.withName(kind, id, result, beside);
+    }
     return result;
   };
   const lines = summary.lines.map(async ({ label, value }) => ({
@@ -227,7 +230,8 @@ export async function completeSummaries(
   const summaries = await Promise.all(own.map((it) => withNames(subjects, it, all)));
   // An approver's summary comes from the same operations.
   if (ops[0]?.kind === "approval.approve") return summaries;
-  const [last, isRequest] = [summaries.at(-1), all.length > ops.length];
+  const last = summaries.at(-1);
+  const isRequest = all.length > ops.length;
   const [added, warnings]: [Summary[], string[]] = [[], [...(last?.warnings ?? [])]];
   for (const op of await withBatchCounts(client, isRequest ? all.slice(ops.length) : ops)) {
     const expired = await expiryWarnings(subjects, op);
@@ -235,8 +239,9 @@ export async function completeSummaries(
     if (!isRequest && expired.length === 0 && (last === undefined || !handlesGoods(op))) continue;
     const described = await describe(subjects, op, {});
     warnings.push(...described.warnings);
-    if (isRequest || last === undefined || !mentionsAll(summaries, described.quantities))
+    if (isRequest || last === undefined || !mentionsAll(summaries, described.quantities)) {
       added.push(described);
+    }
   }
   const base = last ?? added.shift();
   if (base === undefined) return [];

@@ -120,7 +120,8 @@ export class FieldWriter {
     const goods = await this.goodsLine(scope, isInline);
     const lines: FieldLine[] = goods ? [goods.line] : [];
     for (const [name, declared] of Object.entries(scope.shapes)) {
-      const [shape, value] = [required(declared), scope.values[name]];
+      const shape = required(declared);
+      const value = scope.values[name];
       if (goods?.fields.includes(name) || this.isOmitted(name, shape, value, scope, isInline)) continue;
       const shown = shownField(scope.shapes, name, "text");
       const label = LABELS[shown] ?? fieldLabel(shown);
@@ -128,12 +129,14 @@ export class FieldWriter {
       if (section !== undefined) {
         if (shape.kind === "variant") lines.push({ name, label, value: words(`${section.values["kind"]}`) });
         lines.push(...(await this.lines(section)));
-      } else if (!isInline && shape.kind === "list" && Array.isArray(value) && isObjectList(name, shape.of))
+      } else if (!isInline && shape.kind === "list" && Array.isArray(value) && isObjectList(name, shape.of)) {
         for (const [at, item] of value.entries()) {
           const text = await this.value(name, shape.of, item, scope, false);
           lines.push({ name, label: value.length > 1 ? `${label} ${at + 1}` : label, value: text });
         }
-      else lines.push({ name, label, value: await this.value(name, shape, value, scope, isInline) });
+      } else {
+        lines.push({ name, label, value: await this.value(name, shape, value, scope, isInline) });
+      }
     }
     return lines;
   }
@@ -156,8 +159,9 @@ export class FieldWriter {
     if (value === undefined || value === "" || (Array.isArray(value) && value.length === 0)) return true;
     const siblings = Object.entries(scope.shapes);
     if (name === "currency") return siblings.some(([other, it]) => isMoney(other, it));
-    if (shape.kind === "text" && (name === "unit" || name === "in"))
+    if (shape.kind === "text" && (name === "unit" || name === "in")) {
       return siblings.some(([other, it]) => it === Quantity.schema.shape || MEASURES.includes(other));
+    }
     if (this.options.isComplete) return false;
     if (value instanceof Uint8Array && this.options.notes?.has(bytesToHex(value))) return false;
     // The digest of a withdrawal decides which bank account is paid.
@@ -184,10 +188,12 @@ export class FieldWriter {
     if (typeof value === "number") return await this.number(name, shape, value, scope);
     if (typeof value === "boolean") return value ? "yes" : "no";
     if (typeof value === "bigint") return timeText(name, shape, value);
-    if (name === "unit" && typeof value === "string" && !this.options.isComplete)
+    if (name === "unit" && typeof value === "string" && !this.options.isComplete) {
       return quoted(formatUnit(value));
-    if (!(value instanceof Uint8Array))
+    }
+    if (!(value instanceof Uint8Array)) {
       return shape.kind === "choice" ? words(`${value}`) : isInline ? quoted(`${value}`) : `${value}`;
+    }
     if (shape.kind === "id") return await this.subjects.name(shape.of, value);
     if (PARTNERS.includes(name)) return await this.subjects.partner(value);
     return this.options.notes?.get(bytesToHex(value)) ?? bytesToHex(value);
@@ -210,10 +216,12 @@ export class FieldWriter {
   private async number(name: string, shape: Shape, value: number, scope: Scope): Promise<string> {
     const { subjects } = this;
     const { code, measure, unit, in: measuredIn } = scope.values;
-    if (isMoney(name, shape))
+    if (isMoney(name, shape)) {
       return `${await this.money(value, scope)}${PRICES.test(name) ? await this.vat(scope) : ""}`;
-    if (shape === Quantity.schema.shape || COUNTS.includes(name))
+    }
+    if (shape === Quantity.schema.shape || COUNTS.includes(name)) {
       return this.quantity(value, await unitOf(subjects, scope));
+    }
     // A line of a bill is for this much of the product.
     if (name === "per") return this.quantity(value, await unitOf(subjects, scope.outer));
     if (/^bps|Bps/.test(name)) return formatShare(value);

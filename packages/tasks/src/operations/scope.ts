@@ -44,11 +44,13 @@ export function idsIn(declared: Shape, value: unknown): readonly (readonly [stri
 
 /** The first id of one of these kinds in the object or its direct children. */
 function findId(scope: Scope, kinds: readonly string[]): readonly [string, Uint8Array] | undefined {
-  for (const { shapes, values } of withChildren(scope))
+  for (const { shapes, values } of withChildren(scope)) {
     for (const [name, declared] of Object.entries(shapes)) {
-      const [shape, id] = [required(declared), values[name]];
+      const shape = required(declared);
+      const id = values[name];
       if (shape.kind === "id" && kinds.includes(shape.of) && id instanceof Uint8Array) return [shape.of, id];
     }
+  }
   return undefined;
 }
 
@@ -78,10 +80,12 @@ export async function goodsOf(
 ): Promise<(Goods & { readonly fields: readonly string[] }) | undefined> {
   const { lot, item, line, version, class: material, unit, in: measuredIn } = scope.values;
   if (lot instanceof Uint8Array) return { ...(await subjects.goods("lot", lot)), fields: ["lot", "item"] };
-  if (version instanceof Uint8Array)
+  if (version instanceof Uint8Array) {
     return { ...(await subjects.goods("vers", version)), fields: ["version"] };
-  if (typeof material === "string")
+  }
+  if (typeof material === "string") {
     return { name: quoted(material), unit: `${unit ?? measuredIn}`, fields: ["class", "unit", "in"] };
+  }
   if (typeof item === "number") {
     const sent = Object((await nearestRecord(subjects, scope, "ship"))?.["items"])[item];
     const goods = sent ? await itemGoods(subjects, sent) : { name: `item ${item + 1}`, unit: undefined };

@@ -110,7 +110,8 @@ export class Subjects {
     this.partners ??= unlessUnreadable(PartnerList.after(this.client, this.ops));
     const list = await this.partners;
     if (list === undefined) return "A partner (outside the network)";
-    const [partner, text] = [list.get(toDigest(reference)), list.describe(toDigest(reference))];
+    const partner = list.get(toDigest(reference));
+    const text = list.describe(toDigest(reference));
     // OP-2: staff can add a partner with the name of another.
     const isShared = list.all.some((it) => it !== partner && it.name === partner?.name);
     return isShared ? `${text}, partner ${partner?.number}` : text;
@@ -201,8 +202,9 @@ export class Subjects {
       outsideSupplier instanceof Uint8Array ? [`from ${await this.partner(outsideSupplier)}`] : [];
     for (const [field, word] of Object.entries(PARTY_WORDS)) {
       const party = fields[field];
-      if (party instanceof Uint8Array && !(await this.isMe(party)))
+      if (party instanceof Uint8Array && !(await this.isMe(party))) {
         parties.push(`${word} ${await this.name("acct", party)}`);
+      }
     }
     return parties;
   }

@@ -30,8 +30,9 @@ async function goodsIn(subjects: Subjects, op: Op): Promise<readonly UsedGoods[]
   // RT-1: no goods travel in the correction of a receipt.
   if ((shipment.adjusts?.purpose ?? "return") !== "return") return [];
   const received: UsedGoods[] = [];
-  for (const { item, accepted } of items)
+  for (const { item, accepted } of items) {
     if (accepted > 0) received.push({ ...item.goods, name: (await itemGoods(subjects, item)).name });
+  }
   return received;
 }
 

@@ -44,8 +44,9 @@ export async function applicationItems(
     me === undefined ||
     !hasRole(me, "registrar", client.now()) ||
     (await serverOf(client, id)) === undefined
-  )
+  ) {
     return [];
+  }
   const { applicationId, listApplications } = await import("../identity/applications.ts");
   return (await listApplications(client, signer)).map((it) => ({
     action: "application.decide",

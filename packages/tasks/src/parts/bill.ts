@@ -112,16 +112,19 @@ export const setBill = task({
       const per = input.per === undefined ? baseUnitsOf(unit) : quantityIn(input.per, unit);
       const lines: BillLine[] = [];
       for (const it of input.lines ?? []) lines.push(await parseLine(client, it, per));
-      for (const it of input.optional ?? [])
+      for (const it of input.optional ?? []) {
         lines.push({ ...(await parseLine(client, it, per)), isOptional: true });
-      for (const it of input.installed ?? [])
+      }
+      for (const it of input.installed ?? []) {
         lines.push({ ...(await parseLine(client, it, per)), isInstalled: true });
+      }
       for (const it of input.materials ?? []) lines.push({ ...materialLine(parseMaterial(it)), per });
-      if (lines.length > BILL_LINES_MAX)
+      if (lines.length > BILL_LINES_MAX) {
         throw new InputError(
           `the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`,
           "Group some parts into a subassembly.",
         );
+      }
       if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
       const stored = input.laterRevisions ? await withLaterRevisions(client, lines) : lines;
       return op("part.setBill", { version: input.part, lines: stored });
@@ -137,8 +140,9 @@ async function withLaterRevisions(
   lines: readonly BillLine[],
 ): Promise<readonly BillLine[]> {
   const changed: BillLine[] = [];
-  for (const it of lines)
+  for (const it of lines) {
     changed.push((await namesOwnPart(client, it)) ? { ...it, acceptsRevisions: true } : it);
+  }
   return changed;
 }
 
@@ -176,7 +180,8 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
     };
   };
   const rows: BillRow[] = [];
-  for (const batch of batchesOf(bill?.lines ?? []))
+  for (const batch of batchesOf(bill?.lines ?? [])) {
     rows.push(...(await Promise.all(batch.map((it, at) => describe(it, rows.length + at)))));
+  }
   return rows;
 }

@@ -32,8 +32,9 @@ export async function requirePart(client: TaskClient, id: Id<"vers">): Promise<P
 }
 
 export async function describeSource(client: TaskClient, source: PartSource): Promise<string> {
-  if (source.kind === "outside")
+  if (source.kind === "outside") {
     return `${source.number} from ${await describePartner(client, source.supplier)}`;
+  }
   const supplier = await participantName(client, await ownerOf(client, source.version));
   return `${await versionTitle(client, source.version)} from ${supplier}`;
 }

@@ -115,13 +115,15 @@ async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefin
 /** The ledger would refuse a bill with a retired part only after the revision has been registered. */
 async function billToCopy(client: TaskClient, id: Id<"vers">) {
   const bill = await client.get(bills, id);
-  for (const part of bill?.lines.flatMap(versionsOfLine) ?? [])
-    if ((await client.require(designVersions, part)).status === "RETIRED")
+  for (const part of bill?.lines.flatMap(versionsOfLine) ?? []) {
+    if ((await client.require(designVersions, part)).status === "RETIRED") {
       throw new InputError(
         `the bill contains ${await quotedTitle(client, part)}, which is retired`,
         "Start the revision without a bill, and then set one.",
         "WRONG_STATUS",
       );
+    }
+  }
   return bill;
 }
 
@@ -145,11 +147,13 @@ export const correctPart = task({
   },
   corrects: ["part.registered", "part.corrected"],
   async execute(client, { part: version, reason, ...input }, run) {
-    if ((input.name ?? input.unit) === undefined)
+    if ((input.name ?? input.unit) === undefined) {
       throw new InputError("there is nothing to change", "Give a name or a unit.");
+    }
     const { part } = await client.require(designVersions, version);
-    if (part === undefined)
+    if (part === undefined) {
       throw new InputError("this is a design, not a part", "Revise the design instead.", "WRONG_STATUS");
+    }
     const renamed = { ...part, name: input.name ?? part.name };
     const [hidden] = part.hiddenName && input.name ? await hideNames(client, run, [renamed]) : [];
     const { name, hiddenName } = hidden ?? renamed;
@@ -186,8 +190,9 @@ export const revisePart = task({
     };
     const options = { currency: previous.currency, hidesNames: part.hiddenName !== undefined };
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
-    if (bill !== undefined)
+    if (bill !== undefined) {
       await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
+    }
     return { part: version };
   },
   report: async ({ client, result: { part: version } }) =>

@@ -34,8 +34,9 @@ export const sharePart = task({
     ),
   },
   async execute(_, { parts, ...terms }, run) {
-    for (const [at, versions] of batchesOf(parts, PARTS_PER_OPERATION_MAX).entries())
+    for (const [at, versions] of batchesOf(parts, PARTS_PER_OPERATION_MAX).entries()) {
       await run.submit(`share ${at}`, () => op("part.share", { versions, ...terms }));
+    }
   },
   report: ({ input, shown }) =>
     `${shown.with} can find ${input.mayMake ? "and make" : "but not make"} ${shown.parts}.`,

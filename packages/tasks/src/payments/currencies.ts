@@ -107,12 +107,13 @@ export const mintMoney = task({
       const { attested, attestedUntil, attestor } = await client.require(currencies, currency);
       const { supply } = must(await client.get(supplies, currency), "the supply of a currency");
       const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
-      if (amount > available)
+      if (amount > available) {
         throw new InputError(
           `the attested reserves cover only ${await client.money(available, currency)} more`,
           `Ask ${await participantName(client, attestor)} to attest the current reserves.`,
           "RESERVES_EXCEEDED",
         );
+      }
       await client.confirm({
         title: `Mint ${currency}`,
         lines: [

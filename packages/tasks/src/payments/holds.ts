@@ -80,12 +80,13 @@ export const releaseHold = task({
     run.submitOnly(async () => {
       const { payer, payee, left, currency } = await requirePaymentHold(client, input.hold);
       const { amount = left } = input;
-      if (amount > left)
+      if (amount > left) {
         throw new InputError(
           `the hold has only ${await client.money(left, currency)} left`,
           "Release at most that.",
           "INSUFFICIENT_FUNDS",
         );
+      }
       await client.confirm({
         title: `Release money that ${await participantName(client, payer)} set aside`,
         lines: [

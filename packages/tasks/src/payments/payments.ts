@@ -30,7 +30,8 @@ export async function requireFunds(client: TaskClient, amount: number, currency:
   if (amount === 0) return;
   const free = (await freeBalance(client, currency)) ?? amount;
   if (free >= amount) return;
-  const [needed, available] = [await client.money(amount, currency), await client.money(free, currency)];
+  const needed = await client.money(amount, currency);
+  const available = await client.money(free, currency);
   const { reason, advice, fix } = await missingFunds(client, currency, needed, available);
   throw new InputError(reason, advice, "INSUFFICIENT_FUNDS", { fix });
 }

@@ -23,8 +23,9 @@ export async function confirmPurchase(
   for (const [label, it] of [
     [`You pay ${name}`, price],
     ["Held as a core deposit", charge],
-  ] as const)
+  ] as const) {
     if (it !== undefined) lines.push({ label, value: await client.money(it.amount, it.currency) });
+  }
   const note =
     charge &&
     `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;
@@ -45,11 +46,13 @@ export async function dueLines(
   quantity: number,
 ): Promise<readonly SummaryLine[]> {
   const dues: (readonly [label: string, perUnit: number])[] = [];
-  for (const { version, amount } of table)
+  for (const { version, amount } of table) {
     dues.push([`Royalty for ${await versionTitle(client, version)}`, amount]);
+  }
   dues.push(["Kit fee", fee], ["You pay", dues.reduce((sum: number, [, amount]) => sum + amount, fee)]);
   const lines: SummaryLine[] = [];
-  for (const [label, amount] of dues)
+  for (const [label, amount] of dues) {
     if (amount > 0) lines.push({ label, value: await client.money(amount * quantity, currency) });
+  }
   return lines;
 }

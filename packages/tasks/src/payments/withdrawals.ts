@@ -29,7 +29,8 @@ function requireHolderName(text: string): string {
 async function requireAvailable(client: TaskClient, amount: number, currency: string): Promise<void> {
   const free = (await freeBalance(client, currency)) ?? amount;
   if (free >= amount) return;
-  const [wanted, available] = [await client.money(amount, currency), await client.money(free, currency)];
+  const wanted = await client.money(amount, currency);
+  const available = await client.money(free, currency);
   throw new InputError(
     `you cannot withdraw ${wanted}, because ${available} is available`,
     `${free > 0 ? `Withdraw at most ${available}. ` : ""}Money on hold cannot be withdrawn.`,
@@ -53,7 +54,8 @@ export const withdrawMoney = task({
     holder: field.parsed<string>("Account holder", "The name on that account", { parse: requireHolderName }),
   },
   async execute(client, { amount, currency, ...input }, run) {
-    const [iban, holder] = [requireIban(input.iban), requireHolderName(input.holder)];
+    const iban = requireIban(input.iban);
+    const holder = requireHolderName(input.holder);
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
     const payout = { salt: toDigest(salt), holder, iban };
     const receipt = await run.submit("withdraw", async () => {

@@ -74,10 +74,8 @@ export function describeSize({ dimensions: { width, depth, height }, volume }: P
 /** The lines of an order's total, as its buyer saw them at the checkout. */
 export function orderPriceLines(terms: Terms): ReturnType<typeof priceLines> {
   const gross = Amount.of(terms.unitPrice * terms.quantity);
-  const [royalty, fund] = [
-    Amount.of(royaltiesAndKitFee(terms) * terms.quantity),
-    bpsOf(gross, terms.fundBps),
-  ];
+  const royalty = Amount.of(royaltiesAndKitFee(terms) * terms.quantity);
+  const fund = bpsOf(gross, terms.fundBps);
   return priceLines({
     lines: { making: Amount.of(gross - royalty - fund), royalty, fund, ...chargesOf(terms) },
   });
@@ -106,12 +104,13 @@ export async function checkPurchasePrice(
 ): Promise<PriceCheck> {
   const { quantity, currency, fundBps } = terms;
   const ordered = Amount.of(terms.unitPrice * quantity);
-  if (size === undefined)
+  if (size === undefined) {
     return {
       ordered,
       expected: undefined,
       warning: "The part's size is not known, so its price cannot be checked.",
     };
+  }
   const card = await client.require(rateCards, purchase.card);
   const part = { size, fundBps, royalty: { amount: royaltiesAndKitFee(terms), currency } };
   const price = quote({ ...card, status: "ACTIVE" }, part, { ...purchase, quantity });
@@ -143,12 +142,13 @@ export async function orderedFile(client: TaskClient, id: Id<"ordr">, { details 
 /** The buyer chooses the size, and the whole file is held in memory. */
 export async function downloadModel(client: TaskClient, file: Id<"file">, run?: Run): Promise<Uint8Array> {
   const { size } = (await liveFile(client, file)).record;
-  if (size > MODEL_BYTES_MAX)
+  if (size > MODEL_BYTES_MAX) {
     throw new InputError(
       `the file is too large to measure: it has ${formatSize(size)}, and the limit is ${formatSize(MODEL_BYTES_MAX)}`,
       "Download it, and check it in your CAD program.",
       "MODEL_INVALID",
     );
+  }
   let bytes: Uint8Array = new Uint8Array();
   const save = async (plaintext: AsyncIterable<Uint8Array>) => {
     bytes = await readAllBytes(plaintext);

@@ -165,7 +165,8 @@ export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuo
 
   const unitPrice = Amount.of(Number(perUnit));
   const gross = Amount.of(unitPrice * quantity);
-  const [royalty, fund] = [Amount.of(Number(royalties)), bpsOf(gross, part.fundBps)];
+  const royalty = Amount.of(Number(royalties));
+  const fund = bpsOf(gross, part.fundBps);
   const { shipping, tax } = chargesOf({ quantity, unitPrice, charges: { shipping: zone.price, taxBps } });
   const total = Amount.of(gross + shipping + tax);
   return {

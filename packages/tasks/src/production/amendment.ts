@@ -133,9 +133,11 @@ async function addableOf(
   const applies = (it: Lot) => ADDABLE.includes(it.status) && it.registeredAt < (madeAt ?? client.now());
   const isReadable = (await getIfReadable(client, lots, wanted.id)) !== undefined;
   const held: Found<"lot", Lot>[] = [];
-  for (const it of isReadable ? await coveredLots(client, wanted, applies) : [])
-    if (!(await getIfReadable(client, deliveredLots, { company: it.record.owner, lot: it.id })))
+  for (const it of isReadable ? await coveredLots(client, wanted, applies) : []) {
+    if (!(await getIfReadable(client, deliveredLots, { company: it.record.owner, lot: it.id }))) {
       held.push(it);
+    }
+  }
   const freeOf = ({ record }: Found<"lot", Lot>) => Quantity.of(record.left - record.reserved);
   const inOrder = (rank: (it: Found<"lot", Lot>) => number) =>
     held.toSorted((a, b) => rank(a) - rank(b)).map((it) => ({ lot: it.id, quantity: freeOf(it) }));
@@ -171,10 +173,12 @@ async function planChanges(
   const lines: SummaryLine[] = [];
   for (const named of wanted ?? []) {
     const { id, quantity: stated } = named;
-    const [material, own] = [await client.get(publicLots, id), await getIfReadable(client, lots, id)];
+    const material = await client.get(publicLots, id);
+    const own = await getIfReadable(client, lots, id);
     const text = idToText("lot", id);
-    if (material === undefined)
+    if (material === undefined) {
       throw new InputError(`${text} does not exist`, "Check the lot's id.", "NOT_FOUND");
+    }
     if (stated === undefined) throw new InputError(`${text} has no quantity`, "Add one, as in B200=1.5kg.");
     const quantity = quantityIn(stated, material.unit);
     const name = (own?.batch && (await client.get(batches, own.batch))?.number) || material.class;
@@ -182,7 +186,7 @@ async function planChanges(
       ? returnableOf(client, output, named)
       : addableOf(client, output, named, quantity));
     // The ledger's refusal has neither the lot nor its unit.
-    if (quantity > max)
+    if (quantity > max) {
       throw new InputError(
         `you can ${label.toLowerCase()} at most ${formatMeasurement(max, material.unit)} of ${name}, not ${formatMeasurement(quantity, material.unit)}`,
         label === "Return"
@@ -190,6 +194,7 @@ async function planChanges(
           : "The lot never had more than that.",
         "QUANTITY_EXCEEDED",
       );
+    }
     for (const it of allocate(available, quantity)) {
       const lot = label === "Consume" ? await getIfReadable(client, lots, it.lot) : undefined;
       const shortage = lot ? await describeShortage(client, it.lot, lot, it.quantity) : "";

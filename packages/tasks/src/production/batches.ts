@@ -83,12 +83,13 @@ export async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
   const serials = isSerialised
     ? [...expandSerials(input.serials ?? []), ...(input.serialsFile ?? [])]
     : undefined;
-  if (serials !== undefined && (unit !== "pcs" || serials.length !== quantity))
+  if (serials !== undefined && (unit !== "pcs" || serials.length !== quantity)) {
     throw new InputError(
       `the quantity is ${formatMeasurement(quantity, unit)}, but the count of serial numbers is ${serials.length}`,
       "Give one serial number for each piece: one by one, as a range, or in a file.",
       "PIECES_MISMATCH",
     );
+  }
   return { unit, quantity, pieces: serials && (await preparePieces(client, run, serials)) };
 }
 
@@ -144,12 +145,13 @@ export function consumptionOfBatch(client: TaskClient, job: Job, output: number)
 
 export async function requireNewNumber(client: TaskClient, version: Id<"vers">, number: string) {
   const earlier = (await findKnownBatch(client, version, number))?.record;
-  if (earlier && earlier.origin !== "imported" && !earlier.isReversed)
+  if (earlier && earlier.origin !== "imported" && !earlier.isReversed) {
     throw new InputError(
       `you have already made batch ${number} of this part`,
       "Choose another batch number.",
       "DUPLICATE",
     );
+  }
 }
 
 async function confirmBatch(
@@ -171,13 +173,15 @@ async function produceOps(
   output: BatchOutput,
 ) {
   const job = await requireJob(client, id, ["RUNNING"]);
-  if (!equalBytes(job.version, input.part))
+  if (!equalBytes(job.version, input.part)) {
     throw new InputError(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
     );
-  if (input.passport !== undefined || input.acknowledgeWarnings)
+  }
+  if (input.passport !== undefined || input.acknowledgeWarnings) {
     throw new InputError("the job already has its passport and acknowledged recalls", "Leave them out.");
+  }
   const consumed = await chooseInputs(client, input, job.version, output.quantity + output.scrap, job);
   await confirmBatch(client, input.part, output, consumed);
   await recordMissingSteps(client, run, id);
@@ -274,8 +278,9 @@ export const importLot = task({
       const bestBefore = shelfLife === undefined ? undefined : addNanos(producedAt, shelfLife);
       const isRepeated = reference !== undefined && (await client.get(lotReferences, key)) !== undefined;
       const warnings = isRepeated ? [] : await knownBatchWarnings(client, version, number);
-      if (warnings.length > 0)
+      if (warnings.length > 0) {
         await client.confirm({ title: `Add stock of batch ${number}`, lines: [], warnings });
+      }
       const terms = isRepeated
         ? { version, licence: undefined, maxPerUnit: Amount.of(0) }
         : await agreeTerms(client, run, version, quantity);
@@ -359,22 +364,25 @@ export const inspectBatch = task({
       if (record === undefined) throw new InputError("there is no such batch", "Check its id.", "NOT_FOUND");
       const { maker, version, number } = record;
       const made = (await getIfReadable(client, lots, batch))?.registered ?? size;
-      if (size > made)
+      if (size > made) {
         throw new InputError(`the batch has only ${made} pieces`, "Use a smaller sample size.");
-      if (defective > size || acceptanceNumber >= size)
+      }
+      if (defective > size || acceptanceNumber >= size) {
         throw new InputError(
           `the counts do not fit a sample of ${size}`,
           "Check the defective pieces and the acceptance number.",
           "SAMPLE_INVALID",
         );
+      }
       const { characteristics } = await client.require(designVersions, version);
       const instrument =
         characteristics.length > 0 ? await chooseInstrument(client, input.instrument) : input.instrument;
       const isMaker = equalBytes(maker, await client.me());
       const standard = isMaker ? undefined : await accreditedStandard(client, ["lab"], input.standard);
       const sampleLot = isMaker ? undefined : await findSampleLot(client, batch);
-      if (verdict === "FAIL")
+      if (verdict === "FAIL") {
         await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: [WITHDRAWAL_NOTE] });
+      }
       const result = input.isConfidential
         ? ({ kind: "stated", verdict } as const)
         : ({ kind: "counted", sample: { size, defective, acceptanceNumber } } as const);

@@ -50,24 +50,26 @@ export async function chooseInputs(
   const named: LotQuantity[] = [];
   for (const it of lots) named.push(...(await takeWanted(client, it, job)));
   const isExact = lots.length > 0 && lots.every((it) => it.quantity !== undefined);
-  if (isExact && used.length > 0)
+  if (isExact && used.length > 0) {
     throw new InputError(
       "the material is given twice",
       "Give quantities of lots, or totals.",
       "MATERIAL_MISMATCH",
     );
+  }
   if (isExact) return named;
   const others = job
     ? reservationsOf(job).filter((it) => !named.some(({ lot }) => equalBytes(lot, it.lot)))
     : [];
   const hasBill = (await readLotLines(client, version)).length > 0;
   const lacksTotals = !hasBill && used.length === 0 && output > 0 && named.length + others.length > 0;
-  if (deviation !== undefined || lacksTotals || lots.some((it) => it.quantity !== undefined))
+  if (deviation !== undefined || lacksTotals || lots.some((it) => it.quantity !== undefined)) {
     throw new InputError(
       hasBill ? "some quantities are missing" : "no bill says how much of each lot was used",
       "Name every lot that was used, with its quantity.",
       "MATERIAL_MISMATCH",
     );
+  }
   const ids = named.map((it) => it.lot);
   const available = job ? [...named, ...others] : await lotsToReserve(client, version, output, ids);
   return await lotsToConsume(client, version, output, available, used);

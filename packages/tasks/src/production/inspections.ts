@@ -60,7 +60,8 @@ export interface MeasuredCharacteristic extends Characteristic {
 
 const FAIL_NOTE = "A failed unit cannot be inspected again until it is reworked.";
 /** Upper bounds on the encoded size of a `job.inspect` without its values, and of one value. */
-const [INSPECTION_BYTES_MAX, VALUE_BYTES_MAX] = [256, 48];
+const INSPECTION_BYTES_MAX = 256;
+const VALUE_BYTES_MAX = 48;
 /** The part of a transaction that is left for its header and signature. */
 const ENVELOPE_BYTES_MAX = 4_096;
 
@@ -79,9 +80,11 @@ export function compareWithTolerances(
       ? "The design has no tolerances, so give no measurements. To fail the unit, report a defect."
       : `Give your measured value for each characteristic, as in ${examples.join(" ")}`;
   const mismatch = (message: string) => new InputError(message, advice, "MEASUREMENTS_MISMATCH");
-  for (const { name } of measurements)
-    if (!characteristics.some((it) => it.code === name))
+  for (const { name } of measurements) {
+    if (!characteristics.some((it) => it.code === name)) {
       throw mismatch(`the design has no characteristic ${JSON.stringify(name)}`);
+    }
+  }
   return characteristics.map((characteristic) => {
     const { code, unit, lower, upper } = characteristic;
     const [given, repeated] = measurements.filter((it) => it.name === code);
@@ -155,10 +158,12 @@ async function readUnits(client: TaskClient, ids: readonly Id<"unit">[]) {
   const found: InspectedUnit[] = [];
   for (const id of ids) found.push(await readUnit(client, id));
   const [first] = found;
-  if (first === undefined)
+  if (first === undefined) {
     throw new InputError("there are no units to inspect", "Give a serial number, or an order.");
-  if (found.some((it) => !equalBytes(it.version, first.version)))
+  }
+  if (found.some((it) => !equalBytes(it.version, first.version))) {
     throw new InputError("the units have different designs", "Inspect the units of each design separately.");
+  }
   return { found, version: first.version };
 }
 
@@ -168,25 +173,28 @@ async function checkInspector(client: TaskClient, found: readonly InspectedUnit[
   const readers: (Id<"acct"> | undefined)[] = [];
   let standard: Id<"stnd"> | undefined;
   for (const { id, serial, maker, quality } of found) {
-    if (quality === "CONCESSION")
+    if (quality === "CONCESSION") {
       throw new InputError(
         `${serial} has already failed an inspection`,
         "Its deviation was accepted, so it needs no further inspection.",
         "WRONG_STATUS",
       );
-    if (quality === "FAIL")
+    }
+    if (quality === "FAIL") {
       throw new InputError(
         `${serial} has already failed an inspection`,
         "Its maker must rework it first, or scrap it.",
         "WRONG_STATUS",
         { fix: { ...suggest("unit.rework", idToText("unit", id)), by: "its maker" } },
       );
+    }
     // Otherwise the maker would have to cancel the offer, and the passport would show a cancelled handover.
     const offer = (await getIfReadable(client, units, id))?.offer;
-    if (offer?.what === "custody" && equalBytes(offer.to, me))
+    if (offer?.what === "custody" && equalBytes(offer.to, me)) {
       throw new InputError(`you have not accepted ${serial} yet`, "Accept it first.", "WRONG_STATUS", {
         fix: suggest("unit.accept", idToText("unit", id)),
       });
+    }
     const terms = await termsOf(client, id);
     if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
     else if (!equalBytes(maker, me)) standard ??= await accreditedStandard(client, ["lab"], input.standard);
@@ -325,7 +333,7 @@ async function recordInspections(
   };
   const batches = inspectionBatches(inspections);
   let prepared: ReturnType<typeof prepare> | undefined;
-  for (const [at, batch] of batches.entries())
+  for (const [at, batch] of batches.entries()) {
     await run.submit(`inspect ${storageName(batch.map((it) => it.unit))}`, async () => {
       prepared ??= prepare(batches.slice(at).flat());
       const { hidden, changes, ...fields } = await prepared;
@@ -341,6 +349,7 @@ async function recordInspections(
         });
       });
     });
+  }
   return { file: await storeDocument(client, run, document, []) };
 }
 

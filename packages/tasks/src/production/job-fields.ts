@@ -24,7 +24,8 @@ type Statuses = readonly Job["status"][];
 export const UNFINISHED: Statuses = ["OPEN", "RUNNING"];
 
 export async function requireJob(client: TaskClient, id: Id<"job">, statuses: Statuses) {
-  const [job, name] = [await client.require(jobs, id), `job ${shortId("job", id)}`];
+  const job = await client.require(jobs, id);
+  const name = `job ${shortId("job", id)}`;
   await requireActingAs(client, [job.maker], `run ${name}`);
   if (statuses.includes(job.status)) return job;
   const verb = job.status === "OPEN" ? "start" : job.status === "RUNNING" ? "finish" : "show";
@@ -69,7 +70,8 @@ export function ownJobField(statuses: Statuses, { hint = JOB_HINT, fits = () => 
           fix: suggest("production.job.start", text),
         });
       }
-      const [me, machine] = [await client.me(), await actingMachine(client)];
+      const me = await client.me();
+      const machine = await actingMachine(client);
       const where = (it: Job, id: Id<"job">) =>
         equalBytes(it.maker, me) &&
         it.machine !== undefined &&
@@ -103,8 +105,9 @@ async function findOrder(client: TaskClient, text: string): Promise<Id<"ordr">> 
 }
 
 async function parseTarget(text: string, context: FieldContext): Promise<JobTarget> {
-  if ((await context.valueOf(JOB_OPTIONS.type)) !== undefined)
+  if ((await context.valueOf(JOB_OPTIONS.type)) !== undefined) {
     return { version: await versionField().kind.parse([text], context) };
+  }
   return { order: await lookUpId(context, "ordr", text, () => findOrder(context.client, text)) };
 }
 

@@ -36,7 +36,8 @@ async function stepOp(
   client: TaskClient,
   { job, step, took, params, telemetry }: Input<typeof STEP_FIELDS>,
 ): Promise<Op> {
-  const [none, to] = [await documentDigest(undefined), client.now()];
+  const none = await documentDigest(undefined);
+  const to = client.now();
   const digests = { paramsDigest: params ?? none, telemetryRoot: telemetry ?? none };
   return op("job.step", { job, step, ...digests, from: Nanos.of(to - (took ?? 0n)), to });
 }
@@ -113,12 +114,13 @@ type Output = Values<typeof FINISH_FIELDS>;
 
 async function serialsFor(client: TaskClient, input: Output, { maker, version, quantity, made, type }: Job) {
   const count = input.quantity ?? input.serials?.length ?? quantity - made;
-  if (count > quantity - made)
+  if (count > quantity - made) {
     throw new InputError(
       `the job has ${quantity - made} left to make, not ${count}`,
       "Record fewer units.",
       "QUANTITY_EXCEEDED",
     );
+  }
   if (count > JOB_UNITS_MAX) {
     const asBatch = suggest("production.batch.create", idToText("vers", version), {
       job: idToText("job", input.job),
@@ -131,23 +133,28 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
     );
   }
   const isUsed = usedSerialCheck(client, maker, version);
-  if (input.serials === undefined)
+  if (input.serials === undefined) {
     return await nextSerials(
       input.prefix ?? serialPrefixOf(await versionTitle(client, version)),
       count,
       isUsed,
     );
-  if (input.prefix !== undefined)
+  }
+  if (input.prefix !== undefined) {
     throw new InputError("a prefix cannot be used with serial numbers", "Give only one of them.");
-  if (new Set(input.serials).size !== count)
+  }
+  if (new Set(input.serials).size !== count) {
     throw new InputError(`expected ${count} different serial numbers`, "Give one for each unit.");
-  for (const serial of input.serials)
-    if (await isUsed(serial))
+  }
+  for (const serial of input.serials) {
+    if (await isUsed(serial)) {
       throw new InputError(
         `you have already used the serial number ${serial}`,
         "Choose another.",
         "DUPLICATE",
       );
+    }
+  }
   return input.serials;
 }
 
@@ -162,10 +169,11 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
   // Closing a test job scraps its units, which must be inspected first.
   const closes =
     job.made + units.length === job.quantity && job.type !== "test" && !(await actingMachine(client));
-  if (pieces === 0 && !closes)
+  if (pieces === 0 && !closes) {
     throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", {
       fix: suggest("production.job.close", idToText("job", id)),
     });
+  }
   await confirmRemoval(client, "Consume stock for the job", consumed);
   return [
     ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed, deviation })]),
@@ -190,13 +198,16 @@ async function stepsAfter(
   serial: string | undefined,
 ): Promise<readonly Suggestion[]> {
   const { order, made, quantity, type, status } = await client.require(jobs, id);
-  const [job, units] = [idToText("job", id), { units: serial ?? "SERIAL" }];
+  const job = idToText("job", id);
+  const units = { units: serial ?? "SERIAL" };
   if (made < quantity) return [suggest("production.job.finish", job)];
-  if (type === "test")
+  if (type === "test") {
     return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
+  }
   if (status === "RUNNING") return [{ ...suggest("production.job.close", job), by: "its maker" }];
   if (order === undefined) return [suggest("unit.seal.attach", undefined, units)];
-  const [{ terms }, name] = [await client.require(orders, order), idToText("ordr", order)];
+  const { terms } = await client.require(orders, order);
+  const name = idToText("ordr", order);
   const by = terms.inspector && (await participantName(client, terms.inspector));
   return [
     ...(terms.requiresInspection ? [{ ...suggest("unit.inspect", name), by }] : []),

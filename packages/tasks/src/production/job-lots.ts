@@ -68,8 +68,9 @@ export async function findOpenLots(client: TaskClient, where: (lot: Lot) => bool
 export async function stockLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
   const isInBill = acceptedBy(lines);
   const stock: StockLot[] = [];
-  for (const it of await findOpenLots(client, (lot) => lines.length === 0 || isInBill(lot)))
+  for (const it of await findOpenLots(client, (lot) => lines.length === 0 || isInBill(lot))) {
     stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
+  }
   return stock;
 }
 
@@ -77,9 +78,11 @@ export async function stockLots(client: TaskClient, lines: BillLines): Promise<r
 async function usableLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
   if (lines.length === 0) return [];
   const wanted = [...lines];
-  for (const part of lines.flatMap(versionsOfLine))
-    for (const source of (await getIfReadable(client, partSources, part)) ?? [])
+  for (const part of lines.flatMap(versionsOfLine)) {
+    for (const source of (await getIfReadable(client, partSources, part)) ?? []) {
       if (source.kind === "version") wanted.push(partLine(source.version, 1));
+    }
+  }
   return (await stockLots(client, wanted)).filter((it) => !it.isRecalled);
 }
 
@@ -92,9 +95,11 @@ async function withMappings(
   if (stocks.every((it) => it.version === undefined)) return stocks;
   const owner = await ownerOf(client, id);
   const parts = new Map<string, Id<"vers"> | undefined>();
-  for (const { version } of stocks)
-    if (version !== undefined && !parts.has(bytesToKey(version)))
+  for (const { version } of stocks) {
+    if (version !== undefined && !parts.has(bytesToKey(version))) {
       parts.set(bytesToKey(version), await getIfReadable(client, partMappings, { owner, version }));
+    }
+  }
   return stocks.map((it) => ({ ...it, mapped: it.version && parts.get(bytesToKey(it.version)) }));
 }
 
@@ -129,8 +134,9 @@ export async function lotsToReserve(
   };
   const lines = await addRevisions(client, await readLotLines(client, version), allStock, order?.placedAt);
   const owned: Stock[] = [];
-  for (const it of await usableLots(client, lines))
+  for (const it of await usableLots(client, lines)) {
     if (order === undefined || (await isFitForEscrow(client, it.record))) owned.push(freeStock(it));
+  }
   return planReservations(lines, output, {
     chosen: await withMappings(client, version, chosen),
     owned: await withMappings(client, version, owned),
@@ -139,8 +145,9 @@ export async function lotsToReserve(
 
 async function billAndSupplies(client: TaskClient, version: Id<"vers">, reserved: LotQuantities) {
   const stocks: Stock[] = [];
-  for (const { lot, quantity } of reserved)
+  for (const { lot, quantity } of reserved) {
     if (quantity > 0) stocks.push({ ...(await client.require(lots, lot)), lot, quantity });
+  }
   const supplies = await withMappings(client, version, stocks);
   const lines = await addRevisions(client, await readLotLines(client, version), () => supplies);
   return { lines, supplies };

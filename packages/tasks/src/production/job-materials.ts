@@ -65,12 +65,13 @@ function allocate(
     const total = formatMeasurement(sumOf(lines.filter(isSame), needed), unit);
     shortages.set(`${name} ${unit}`, `${total} of ${name} (${formatMeasurement(missing, unit)} missing)`);
   }
-  if (shortages.size > 0)
+  if (shortages.size > 0) {
     throw new InputError(
       `the job needs at least ${[...shortages.values()].join(", ")}`,
       advice,
       "QUANTITY_EXCEEDED",
     );
+  }
   return match.supplies
     .filter((it) => it.taken > 0)
     .map((it) => ({ lot: it.supply.lot, quantity: Quantity.of(it.taken) }));
@@ -101,12 +102,13 @@ export function planReservations(
   if (lines.length === 0) return draw(chosen, Number.POSITIVE_INFINITY);
   const isInBill = acceptedBy(lines);
   const unlisted = chosen.find((it) => !isInBill(it));
-  if (unlisted !== undefined)
+  if (unlisted !== undefined) {
     throw new InputError(
       `the bill does not list ${unlisted.version ? "the part" : `${unlisted.class} in ${unlisted.unit}`} of lot ${shortId("lot", unlisted.lot)}`,
       `Leave out that lot. The bill lists: ${namesOf(lines)}.`,
       "MATERIAL_MISMATCH",
     );
+  }
   const hasChoice = suppliedBy(chosen);
   const open = lines.filter((it) => !it.isOptional && !hasChoice(it));
   return allocate(
@@ -123,23 +125,25 @@ function statedTotals(lines: readonly NamedLine[], output: number, used: readonl
   const totals = new Map<NamedLine, bigint>();
   for (const { name, measurement } of used) {
     const unit = lines.find((it) => it.name === name)?.unit;
-    if (unit === undefined)
+    if (unit === undefined) {
       throw new InputError(
         `the bill does not list the material ${JSON.stringify(name)}`,
         `It lists: ${namesOf(lines)}.`,
         "MATERIAL_MISMATCH",
       );
+    }
     const named = lines.filter((it) => it.name === name && it.unit === unit);
     const min = sumOf(named, (it) => minimumOf(it, output));
     const max = sumOf(named, (it) => maximumOf(it, output));
     const total = quantityIn(measurement, unit);
     const text = (value: number) => formatMeasurement(value, unit);
-    if (total < min || total > max)
+    if (total < min || total > max) {
       throw new InputError(
         `the bill allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
         "Give the total that was used for all pieces, and count the failed pieces as scrap. For a part, you can record a deviation with the quantity of each lot.",
         "MASS_OUT_OF_BOUNDS",
       );
+    }
     let left = total - min;
     for (const line of named) {
       const extra = Math.min(left, Number(maximumOf(line, output) - minimumOf(line, output)));
@@ -197,20 +201,22 @@ function planUnlistedConsumption(
   used: readonly NamedMeasurement[],
 ): LotQuantities {
   const unknown = used.find(({ name }) => !reserved.some((it) => it.class === name));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new InputError(
       `the job has reserved no ${JSON.stringify(unknown.name)}`,
       "Name each lot when you start a job.",
       "MATERIAL_MISMATCH",
     );
+  }
   return (pieces === 0 ? [] : materialKindsOf(reserved)).flatMap((material) => {
     const { class: name, unit } = material;
     const given = used.find((it) => it.name === name)?.measurement;
-    if (given === undefined)
+    if (given === undefined) {
       throw new InputError(
         `the design does not say how much ${name} a unit needs`,
         `Give the total for all pieces as ${name}=QUANTITY.`,
       );
+    }
     return drawReserved(
       material,
       reserved.filter((it) => isOf(material, it)),

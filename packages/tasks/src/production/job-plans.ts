@@ -180,8 +180,9 @@ async function warnOfUncertified(
     );
     const missing = required.find((id) => !issued.some((it) => equalBytes(it.standard, id) && !it.revokedBy));
     const code = missing && (await client.require(standards, missing)).code;
-    if (code !== undefined)
+    if (code !== undefined) {
       client.warn(`The job cannot use lot ${shortId("lot", lot)} until it has a ${code} certificate.`);
+    }
   }
 }
 
@@ -190,7 +191,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const { terms } = order;
   const missing = await unplannedUnits(client, order);
   const quantity = input.quantity ?? missing;
-  if (quantity === 0 || quantity > missing)
+  if (quantity === 0 || quantity > missing) {
     throw new InputError(
       missing === 0
         ? "a job is already making the order's units"
@@ -199,6 +200,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
       "QUANTITY_EXCEEDED",
       { fix: missing === 0 ? suggest("production.job.finish", idToText("ordr", id)) : undefined },
     );
+  }
   const kit = terms.kit && (await client.require(kits, terms.kit));
   const licence = order.licence && (await client.require(licences, order.licence));
   const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
@@ -253,12 +255,13 @@ export async function chooseLicence(
   const needsLicence = version.policy !== "open" && !(await hasPartConsent(client, id, await client.me()));
   const licence = needsLicence ? (chosen ?? (await findLicence(client, id, covers))) : undefined;
   const takesLicence = needsLicence && licence === undefined;
-  if (takesLicence && (kind === "test" || version.policy !== "licensed"))
+  if (takesLicence && (kind === "test" || version.policy !== "licensed")) {
     throw new InputError(
       `you have no licence for ${quantity} ${kind === "test" ? "test units" : "units"} of this design`,
       version.part ? "Ask the part's owner to let you make it." : "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
+  }
   return { licence, takesLicence };
 }
 
@@ -314,8 +317,9 @@ async function planWithoutOrder(
 export function planJob(client: TaskClient, target: JobTarget, input: JobOptions): Promise<JobPlan> {
   const { type, licence } = input;
   if ("version" in target && type !== undefined) return planWithoutOrder(client, input, type, target.version);
-  if ("order" in target && type === undefined && licence === undefined)
+  if ("order" in target && type === undefined && licence === undefined) {
     return planForOrder(client, input, target.order);
+  }
   throw new InputError(
     "the job's type does not fit its order or design",
     "A job without an order needs a type. An order's job takes no type and no licence.",

@@ -39,8 +39,9 @@ async function contentOf(client: TaskClient, version: Id<"vers">, content: Diges
   if (content === undefined) return contentDigest;
   if (part !== undefined) return content;
   if ([contentDigest, ...representations].some((it) => equalBytes(it, content))) return content;
-  if (part !== undefined)
+  if (part !== undefined) {
     throw new InputError("a part has no design file", "Leave out the file.", "CONTENT_MISMATCH");
+  }
   if (await isPartContent(client, version, content)) return contentDigest;
   throw new InputError(
     "the file is not the design's registered file",
@@ -56,8 +57,9 @@ async function open(
   { target, ...input }: JobOptions & { readonly target: JobTarget },
   check: (fields: FieldsOf<"job.open">) => Promise<unknown>,
 ): Promise<Id<"job">> {
-  if ((await actingMachine(client)) !== undefined)
+  if ((await actingMachine(client)) !== undefined) {
     throw new InputError("a machine cannot open a job", "Its owner must create the job first.", "NOT_YOURS");
+  }
   const prepare = async () => {
     const { takesLicence, ...fields } = {
       ...(await planJob(client, target, input)),
@@ -83,7 +85,8 @@ async function open(
 async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string) {
   const record = await client.require(jobs, id);
   const { quantity, version, lots: reserved } = record;
-  const [{ serial }, job] = [await client.require(machines, machineOfJob(record)), idToText("job", id)];
+  const { serial } = await client.require(machines, machineOfJob(record));
+  const job = idToText("job", id);
   const unit = unitOfVersion(await client.require(designVersions, version));
   const amount = unit === "pcs" ? `${quantity} ×` : `${formatMeasurement(quantity, unit)} of`;
   return {
@@ -151,8 +154,9 @@ export const startJob = task({
           : purpose.version;
       await contentOf(client, version, content);
     });
-    if ((await run.isSigned("start")) || (await client.require(jobs, job)).status === "OPEN")
+    if ((await run.isSigned("start")) || (await client.require(jobs, job)).status === "OPEN") {
       return await start(client, run, job, content);
+    }
     // The job of an interrupted attempt has moved on. Its run must end, or it would block this request.
     throw run.endWith(
       new InputError(

@@ -41,8 +41,9 @@ export async function knownBatchWarnings(
     const known = await findKnownBatch(client, version, spelling);
     if (known === undefined) continue;
     const name = `${await versionTitle(client, version)}, batch ${spelling}`;
-    if (spelling !== number)
+    if (spelling !== number) {
       warnings.push(`You already have ${name}. If ${number} is the same batch, enter ${spelling} instead.`);
+    }
     const marks = await checkedWarningLines(client, [idToText("lot", known.id)]).catch(ignoreDenial);
     warnings.push(...(marks ?? []).map((it) => `${name}. ${it}`));
   }

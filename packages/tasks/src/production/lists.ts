@@ -92,7 +92,8 @@ export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved
   const status: keyof typeof BATCH_STATUSES = isMixed
     ? "MIXED"
     : (onSite[0] ?? stock[0]?.status ?? "EXHAUSTED");
-  const [held, inTransit] = [sum("left", "QUARANTINED", "BLOCKED"), sum("left", "IN_TRANSIT")];
+  const held = sum("left", "QUARANTINED", "BLOCKED");
+  const inTransit = sum("left", "IN_TRANSIT");
   return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
 }
 

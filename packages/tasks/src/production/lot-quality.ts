@@ -49,8 +49,9 @@ const reportField = field
 /** As many as one operation can name. */
 async function unresolvedFailures(client: Reader, id: Id<"lot">) {
   const found: OpenRecall[] = [];
-  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id }))
+  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id })) {
     if (it.record.cause === "failure" && !isResolved(it.decision)) found.push(it);
+  }
   return found.slice(0, INHERITED_MARKS_MAX);
 }
 
@@ -89,15 +90,19 @@ async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
 
 /** QU-2: only the owner knows whether related goods have the same defect, so it must learn which get no warning. */
 async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Promise<void> {
-  const [failed, me] = [await client.getMany(lots, ids), await client.me()];
+  const failed = await client.getMany(lots, ids);
+  const me = await client.me();
   const notes = ["The failure stays visible on these goods, and on all that is made from them later."];
   // A share that has just been split off has no products.
   const used: string[] = [];
-  for (const [at, it] of failed.entries())
-    if (it && it.left - it.reserved < it.registered)
+  for (const [at, it] of failed.entries()) {
+    if (it && it.left - it.reserved < it.registered) {
       used.push(await lotLabel(client, must(ids[at], "a lot"), it));
-  if (used.length > 0)
+    }
+  }
+  if (used.length > 0) {
     notes.push(`It also marks what you have split off or already made from ${used.join(", ")}.`);
+  }
   notes.push(
     "It does not reach any other lot of the batch, or its products. To warn all of them, recall the affected goods.",
     "It does not reach goods that you passed on unchanged, even if they come back. Fail returned goods separately.",
@@ -105,15 +110,18 @@ async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Pr
   const sources = new Set<string>();
   for (const id of failed.flatMap((it) => it?.parents ?? [])) {
     const source = await getIfReadable(client, lots, id);
-    if (source && equalBytes(source.owner, me) && !ids.some((it) => equalBytes(it, id)))
+    if (source && equalBytes(source.owner, me) && !ids.some((it) => equalBytes(it, id))) {
       sources.add(await lotLabel(client, id, source));
+    }
   }
-  if (sources.size > 0)
+  if (sources.size > 0) {
     notes.push(
       `The goods came from ${[...sources].join(", ")}. The other goods and products from there get no warning. If they may have the defect, fail that lot too, by its id. It can be empty.`,
     );
-  if (failed.some((it) => it?.reserved))
+  }
+  if (failed.some((it) => it?.reserved)) {
     notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
+  }
   notes.push(WITHDRAWAL_NOTE);
   await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
 }
@@ -161,18 +169,23 @@ export const inspectLot = task({
     return { lot: must(inspected[0], "a lot"), lots: inspected, failures, verdict, file };
   },
   async report({ client, result: { lot, lots: ids, verdict } }) {
-    const [goods, id] = [await describeLot(client, ...ids), idToText("lot", lot)];
-    const [decide, recall] = [suggest("production.lot.decide", id), suggest("service.recall.affected", id)];
-    if ((await client.require(lots, lot)).left === 0)
+    const goods = await describeLot(client, ...ids);
+    const id = idToText("lot", lot);
+    const decide = suggest("production.lot.decide", id);
+    const recall = suggest("service.recall.affected", id);
+    if ((await client.require(lots, lot)).left === 0) {
       return {
         message: `${goods} failed. It is empty, so only its earlier splits and products get the warning.`,
         next: [recall],
       };
-    if (verdict === "FAIL")
+    }
+    if (verdict === "FAIL") {
       return { message: `${goods} failed, and went into quarantine.`, next: [decide, recall] };
+    }
     const [failure] = await unresolvedFailures(client, lot);
-    if (failure === undefined)
+    if (failure === undefined) {
       return { message: `${goods} passed.`, next: await releaseSuggestions(client, lot) };
+    }
     return {
       message: `${goods} passed, but the failure ${idToText("rcll", failure.id)} is still unresolved. ${WITHDRAWAL_NOTE}`,
       next: [decide, withdrawalProposal(failure.id)],
@@ -246,27 +259,30 @@ export const decideLot = task({
       return op("lot.lose", { lot, quantity: left, positions });
     };
     await run.submit("decide", decide, { isLast: decision !== "scrap" });
-    if (decision === "scrap")
+    if (decision === "scrap") {
       await run.submit("write off", () => Promise.all(ids.map(writeOff)), { isLast: true });
+    }
     return { lot: must(ids[0], "a lot"), lots: ids };
   },
   async report({ client, input: { decision }, result: { lot } }) {
     const id = idToText("lot", lot);
     const recorded = { message: "Recorded the decision." };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
-    if (decision === "return")
+    if (decision === "return") {
       return {
         ...recorded,
         message: "Recorded the decision. The goods stay in quarantine until you return them.",
         next: [suggest("shipment.return")],
       };
-    if ((await unresolvedFailures(client, lot)).some((it) => it.record.as === "laboratory"))
+    }
+    if ((await unresolvedFailures(client, lot)).some((it) => it.record.as === "laboratory")) {
       return {
         ...recorded,
         message:
           "Recorded the decision. The failure is unresolved until the laboratory confirms the decision.",
         next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }],
       };
+    }
     const next =
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };
@@ -313,17 +329,19 @@ export const resolveLotFailure = task({
     const { file } = await submitWithDocument(client, run, input.document, async (digest) => {
       const waiting = failure ? [failure] : await requestsOn(client, lot);
       const [only] = waiting;
-      if (only === undefined)
+      if (only === undefined) {
         throw new InputError(
           "no decision waits for a laboratory",
           "Ask the lot's owner to decide first.",
           "WRONG_STATUS",
         );
-      if (waiting.length > 1)
+      }
+      if (waiting.length > 1) {
         throw new InputError(
           "the lot has several failures",
           `Name yours: ${waiting.map((it) => idToText("rcll", it)).join(", ")}.`,
         );
+      }
       return { readers: [], ops: op("lot.resolve", { lot, failure: only, decision, digest }) };
     });
     return { file };

@@ -69,8 +69,9 @@ async function describe(client: Reader, { lot, code }: MarkedLot): Promise<strin
   if (code === "LOT_BLOCKED") return `${name} contains blocked material`;
   if (code === "RECALLS_PENDING") return `the ledger is still copying recalls to ${name}`;
   const notices: Recall[] = [];
-  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot }))
+  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot })) {
     notices.push({ ...it.record, reason: describeMark(it.record, it.decision) });
+  }
   if (notices.length === 0) return `${name} still has the mark of a withdrawn recall`;
   const reasons = [...Map.groupBy(notices, (it) => idToText("acct", it.issuer)).values()].flatMap((all) => {
     const shown = all.slice(0, ISSUER_REASONS_MAX).map((it) => it.reason);
@@ -88,9 +89,11 @@ export async function acknowledgeLots(
 ): Promise<number | undefined> {
   const { found, marks } = await readMarks(client, used);
   if (found.length === 0) return undefined;
-  for (const it of found)
-    if (it.code !== "LOT_RECALLED")
+  for (const it of found) {
+    if (it.code !== "LOT_RECALLED") {
       throw new InputError(await describe(client, it), ADVICE[it.code], it.code);
+    }
+  }
   // The step checks this too, but a job may take a licence before it is opened.
   requireAcknowledged(client, await readGoodsWarnings(client, usedLots(found)), isAcknowledged);
   return marks;
@@ -133,8 +136,9 @@ export async function requireUsableMaterial(
   const [first] = await unacknowledgedRecalls(client, id, job);
   if (first === undefined) return;
   // The ledger takes no acknowledgement while the lot's recalls are incomplete.
-  if (first.code === "RECALLS_PENDING")
+  if (first.code === "RECALLS_PENDING") {
     throw new InputError(await describe(client, first), "Try again shortly.", first.code);
+  }
 
   const isBlock = first.code === "LOT_BLOCKED";
   const fix = suggest(`production.job.${isBlock ? "cancel" : "acknowledge-recall"}`, idToText("job", id));

@@ -155,12 +155,13 @@ export const createLot = task({
         programme === undefined
           ? quantity
           : programme.record.capacity - ((await client.get(usedCapacity, programme.id)) ?? 0);
-      if (quantity > left)
+      if (quantity > left) {
         throw new InputError(
           `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,
           "Register less, or ask its certifier to amend the programme.",
           "CAPACITY_EXCEEDED",
         );
+      }
       const producedAt = await productionTime(client, input.produced);
       const bestBefore = input.shelfLife === undefined ? undefined : addNanos(producedAt, input.shelfLife);
       const fields = { class: input.material, unit, quantity, producedAt, bestBefore, digest };
@@ -316,8 +317,9 @@ export const mergeLots = task({
   },
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.document, (digest) => {
-      if (input.lots.length < 2)
+      if (input.lots.length < 2) {
         throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
+      }
       return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
     });
     return { lot: receipt.event("lot.merged").lot, file };
@@ -491,11 +493,12 @@ function certifiedLotField(isBlocked: boolean) {
     const { client, isMe } = viewer;
     if (summary.isBlocked !== isBlocked) return false;
     const lot = await getIfReadable(client, lots, id);
-    if (lot === undefined)
+    if (lot === undefined) {
       return (
         (await viewerHasRole(viewer, "certifier")) ||
         (isBlocked && (await viewerHasRole(viewer, "standards")))
       );
+    }
     if (lot.programme === undefined) return false;
     const { certifier, standard } = await client.require(programmes, lot.programme);
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
@@ -521,7 +524,7 @@ export const blockLot = task({
   async execute(client, { lot, reason: text }, run) {
     const { receipt, file } = await submitWithDocument(client, run, textDocument(text), async (reason) => {
       const record = await getIfReadable(client, lots, lot);
-      if (record !== undefined && record.programme === undefined)
+      if (record !== undefined && record.programme === undefined) {
         throw new InputError(
           `lot ${shortId("lot", lot)} has no programme, so no certifier can block it`,
           "Record the finding in a certificate.",
@@ -534,8 +537,10 @@ export const blockLot = task({
             }),
           },
         );
-      if ((await client.require(namedLots, lot)).isBlocked)
+      }
+      if ((await client.require(namedLots, lot)).isBlocked) {
         throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
+      }
       return { readers: "public", ops: op("lot.block", { lot, reason }) };
     });
     const { recall } = receipt.event("recall.opened");
@@ -600,10 +605,8 @@ export const convertPieces = task({
     });
     const conversionOf = async (text: string) => {
       const [id = "", label = ""] = text.split("/");
-      const [lot, token] = [
-        toId("lot", must(entityOfId(id), "a saved lot").id),
-        must(parseToken(label), "a saved token"),
-      ];
+      const lot = toId("lot", must(entityOfId(id), "a saved lot").id);
+      const token = must(parseToken(label), "a saved token");
       const { serial, siblings } = await client.api.piece(token);
       return op("piece.convert", { lot, position: token.position, serial, siblings });
     };

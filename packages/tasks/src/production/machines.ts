@@ -67,16 +67,18 @@ async function keyFields(client: TaskClient, makeKey: NewMachineKey, serial: str
 }
 
 async function requestedKey(client: TaskClient, request: KeyRequestOf<"machine"> | undefined) {
-  if (request === undefined)
+  if (request === undefined) {
     throw new InputError(
       "keyRequest is required, because only the machine may have its key",
       "Create the key and its request on the machine or its gateway.",
       "USAGE",
       { fix: suggest("production.machine.request") },
     );
+  }
   verifyKeyRequest(client, request);
-  if (!equalBytes(request.participant, await client.me()))
+  if (!equalBytes(request.participant, await client.me())) {
     throw new InputError("the key request is for another company", "Create one that names your company.");
+  }
   return { key: request.key, proof: request.proof };
 }
 
@@ -116,12 +118,13 @@ export const createMachine = task({
     const receipt = await run.submitOnly(async () => {
       const registrant = await client.me();
       const existing = await client.get(machineSerials, { registrant, model, serial });
-      if (existing !== undefined)
+      if (existing !== undefined) {
         throw new InputError(
           `you have already registered the ${model} with the serial number ${serial}`,
           `It is the machine ${shortId("mach", existing)}. Use another serial number for a new machine.`,
           "DUPLICATE",
         );
+      }
       const { country } = await client.require(participants, registrant);
       const fields = {
         type,
@@ -192,8 +195,9 @@ export const updateMachine = task({
   input: { machine: ownMachineField(), ...PROFILE_FIELDS },
   execute: (client, { machine, ...profile }, run) =>
     run.submitOnly(async () => {
-      if (Object.values(profile).every((it) => it === undefined))
+      if (Object.values(profile).every((it) => it === undefined)) {
         throw new InputError("nothing to change", "Give a process, a material, a tag, a site or a region.");
+      }
       const current = await client.require(machines, machine);
       return op("machine.update", { machine, ...profileFields(profile, current) });
     }),
@@ -349,7 +353,8 @@ export const calibrateMachine = task({
   execute: (client, { machine, validFor, ...input }, run) =>
     submitWithDocument(client, run, input.report, async (digest) => {
       const standard = await accreditedStandard(client, ["auditor"], input.standard);
-      const [{ owner }, until] = [await client.require(machines, machine), client.after(validFor)];
+      const { owner } = await client.require(machines, machine);
+      const until = client.after(validFor);
       return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
     }),
   report: ({ shown }) => `Calibrated ${shown.machine} for ${shown.validFor}.`,

@@ -53,7 +53,8 @@ const PATTERNS_CHECKED_MAX = 8;
 
 /** PC-7: compares the serial numbers with the maker's earlier ranges, and the first one with its units. */
 export async function findUsedSerial(client: TaskClient, serials: readonly string[]) {
-  const [maker, first] = [await client.me(), must(serials[0], "a serial number")];
+  const maker = await client.me();
+  const first = must(serials[0], "a serial number");
   if (await client.get(unitSerials, { maker, serial: first }).catch(ignoreDenial)) return first;
   const ranges = new Map<string, ValueOf<typeof serialRanges.value> | undefined>();
   for (const serial of serials) {
@@ -61,8 +62,9 @@ export async function findUsedSerial(client: TaskClient, serials: readonly strin
     if (pattern === undefined) continue;
     const { prefix, suffix, start } = pattern;
     const key = `${prefix}\n${suffix}`;
-    if (!ranges.has(key) && ranges.size < PATTERNS_CHECKED_MAX)
+    if (!ranges.has(key) && ranges.size < PATTERNS_CHECKED_MAX) {
       ranges.set(key, await client.get(serialRanges, { maker, prefix, suffix }).catch(ignoreDenial));
+    }
     if (ranges.get(key)?.some((it) => it.first <= start && start <= it.last)) return serial;
   }
   return undefined;
@@ -126,21 +128,25 @@ export async function serialsOfBatch(
 async function readPieces(client: TaskClient, id: Id<"lot">) {
   const { batch, positions } = await client.require(lots, id);
   const root = batch && (await client.get(batches, batch))?.root;
-  if (batch === undefined || positions === undefined || root === undefined)
+  if (batch === undefined || positions === undefined || root === undefined) {
     throw new InputError(
       "the lot has no serial numbers",
       "Choose a lot of a serialised batch.",
       "PIECES_MISMATCH",
     );
+  }
   const found: (PieceToken & { readonly serial: string; readonly lot: Id<"lot"> })[] = [];
-  for (const { first, last } of positions)
-    for (let from = first; from <= last; ) {
+  for (const { first, last } of positions) {
+    for (let from = first; from <= last;) {
       const slice = await client.api.call(getLotPieces, { id, from, signal: client.signal });
-      if (slice.first !== from || !verifyPieces(client.hasher, root, slice))
+      if (slice.first !== from || !verifyPieces(client.hasher, root, slice)) {
         throw client.light.unproven("the pieces do not match the lot");
-      for (const piece of slice.pieces.slice(0, last - from + 1))
+      }
+      for (const piece of slice.pieces.slice(0, last - from + 1)) {
         found.push({ ...piece, lot: id, batch, position: from++ });
+      }
     }
+  }
   return found;
 }
 

@@ -95,11 +95,12 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   const readQif = client.options.parsers?.readQif ?? qif.readQif;
   const document = await readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
-  if (total === 0 || total > RESULTS_MAX)
+  if (total === 0 || total > RESULTS_MAX) {
     throw new InputError(
       `${file.name} has ${total} results`,
       `Use a QIF file with 1 to ${RESULTS_MAX} results.`,
     );
+  }
   const digest = await documentDigest(file);
   const matcher = new Matcher(client, qif, document, digest, await scopeOf(client, input));
   for (const [done, result] of document.results.entries()) {
@@ -108,7 +109,7 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   }
   const { inspections } = matcher;
   const problems = matcher.problems();
-  if (inspections.length === 0 || (problems.length > 0 && !input.partial))
+  if (inspections.length === 0 || (problems.length > 0 && !input.partial)) {
     throw new InputError(
       `${total - inspections.length} of ${total} results in ${file.name} do not match, so nothing was recorded`,
       [
@@ -120,6 +121,7 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
       "MEASUREMENTS_MISMATCH",
       { fix: inspections.length > 0 ? partialImport(input) : matcher.rework },
     );
+  }
   for (const warning of [...matcher.warnings, ...problems]) client.warn(warning);
   const pending = inspections.filter((it) => it.isNew);
   const report = {
@@ -230,8 +232,9 @@ class Matcher {
   }
 
   async add(result: Qif.QifResult): Promise<void> {
-    for (const problem of await this.match(result))
+    for (const problem of await this.match(result)) {
       this.unmatched.set(problem, [...(this.unmatched.get(problem) ?? []), result.serial]);
+    }
   }
 
   problems(): readonly string[] {
@@ -283,8 +286,9 @@ class Matcher {
       const unit = await this.client.get(unitSerials, { maker, serial }).catch(ignoreDenial);
       const record = unit && (await this.client.get(publicUnits, unit));
       const madeIn = unit && job && (await this.client.get(unitDetails, unit))?.job;
-      if (unit && record && (job === undefined || (madeIn && equalBytes(madeIn, job))))
+      if (unit && record && (job === undefined || (madeIn && equalBytes(madeIn, job)))) {
         return { ...record, unit };
+      }
     }
     return undefined;
   }

@@ -104,17 +104,19 @@ async function statedReturns(
   inputs: ReadonlyMap<string, Consumed>,
 ) {
   if (returned === undefined) return keepInputs ? new Map<string, Quantity>() : undefined;
-  if (keepInputs)
+  if (keepInputs) {
     throw new InputError("the material cannot both be used and return to stock", "Choose one of the two.");
+  }
   const stated = new Map<string, Quantity>();
   for (const wanted of returned) {
     const covered = await coveredInputs(client, wanted, inputs.values());
     const [input] = covered;
-    if (input === undefined)
+    if (input === undefined) {
       throw new InputError(
         `the batch has nothing of ${idToText("lot", wanted.id)} to return`,
         "Name a lot that it consumed.",
       );
+    }
     const total = wanted.quantity ? quantityIn(wanted.quantity, input.unit) : totalOf(covered);
     for (const { lot, quantity } of allocate(covered, total)) {
       const text = idToText("lot", lot);
@@ -127,7 +129,8 @@ async function statedReturns(
 
 /** CO-4: what one input returns with each portion. Each reversal reduces the remaining input and output. */
 function sharesOf(consumed: number, portions: LotQuantities, output: number): readonly Quantity[] {
-  let [input, remaining] = [consumed, output];
+  let input = consumed;
+  let remaining = output;
   return portions.map(({ quantity }) => {
     const share = shareOfInput(Quantity.of(input), quantity, Quantity.of(Math.max(0, remaining)));
     [input, remaining] = [input - share, remaining - quantity];
@@ -184,18 +187,21 @@ export const reverseBatch = task({
   input: FIELDS,
   corrects: ["batch.made"],
   async execute(client, input, run) {
-    const [lot, { reason }] = [namedLot(input.lot), input];
+    const lot = namedLot(input.lot);
+    const { reason } = input;
     const receipt = await run.submitOnly(async () => {
       const record = await client.require(lots, lot);
       const { batch, unit } = record;
-      if (batch === undefined || (await getIfReadable(client, lots, batch)) === undefined)
+      if (batch === undefined || (await getIfReadable(client, lots, batch)) === undefined) {
         throw new InputError("you did not make or import this lot", "Write it off instead.", "NOT_YOURS");
-      if (record.reversed === record.registered && input.quantity === undefined)
+      }
+      if (record.reversed === record.registered && input.quantity === undefined) {
         throw new InputError(
           "this lot has already been reversed",
           "Its history shows who reversed it, and why.",
           "WRONG_STATUS",
         );
+      }
       const portions = withinOneStep(await reversedPortions(client, input, record));
       const quantity = totalOf(portions);
       const { returned, lines, remaining } = await planReturns(client, input, batch, portions);

@@ -36,9 +36,11 @@ export async function nameSerials(client: TaskClient, items: readonly SerialItem
   const partners = items.some((it) => it.outsideCustomer) ? await PartnerList.read(client) : undefined;
   const warnings = await readWarnings(client.api, [...new Set(items.map((it) => it.record))]);
   const names = new Map<string | undefined, string>();
-  for (const { customer } of items)
-    if (customer && !names.has(customer.join()))
+  for (const { customer } of items) {
+    if (customer && !names.has(customer.join())) {
       names.set(customer.join(), await participantName(client, customer));
+    }
+  }
   return await withItemNames(
     client,
     items.map((it) => ({

@@ -27,7 +27,8 @@ export async function nextSerials(
   isUsed: (serial: string) => Promise<boolean>,
 ): Promise<readonly string[]> {
   // Every lookup is a proof, so the end of a long sequence is found by binary search.
-  let [used, free] = [0, 1];
+  let used = 0;
+  let free = 1;
   while (free < SERIAL_NUMBER_MAX && (await isUsed(`${prefix}-${free}`))) [used, free] = [free, free * 2];
   while (free - used > 1) {
     const middle = Math.floor((used + free) / 2);
@@ -35,8 +36,9 @@ export async function nextSerials(
     else free = middle;
   }
   const serials: string[] = [];
-  for (let number = free; serials.length < count; number++)
+  for (let number = free; serials.length < count; number++) {
     if (!(await isUsed(`${prefix}-${number}`))) serials.push(`${prefix}-${number}`);
+  }
   return serials;
 }
 
@@ -62,10 +64,12 @@ export function expandSerials(texts: readonly string[]): readonly string[] {
   return texts.flatMap((text) => {
     const [first = "", last, ...more] = text.split("..");
     if (last === undefined) return add(1, () => text);
-    const [from, to] = [patternFrom(first), patternFrom(last)];
+    const from = patternFrom(first);
+    const to = patternFrom(last);
     const count = from && to && more.length === 0 ? to.start - from.start + 1 : 0;
-    if (from !== undefined && count >= 1 && count <= PIECES_MAX && patternSerial(from, count - 1) === last)
+    if (from !== undefined && count >= 1 && count <= PIECES_MAX && patternSerial(from, count - 1) === last) {
       return add(count, (at) => patternSerial(from, at));
+    }
     throw new InputError(
       `invalid range of serial numbers ${JSON.stringify(text)}`,
       `Write the first and the last in full, as in SN-001..SN-500. A range has at most ${PIECES_MAX} pieces.`,
@@ -82,24 +86,27 @@ export function parseSerialLines(text: string): readonly string[] {
 
 /** PC-7: throws unless one batch can have these serial numbers. */
 export function checkSerials(serials: readonly string[]): void {
-  if (serials.length === 0 || serials.length > PIECES_MAX)
+  if (serials.length === 0 || serials.length > PIECES_MAX) {
     throw new InputError(
       `got ${serials.length} serial numbers`,
       `A serialised batch has 1 to ${PIECES_MAX} pieces.`,
     );
+  }
   const seen = new Set<string>();
   for (const serial of serials) {
-    if (!/^[^\p{Cc}\p{Cf}\p{Cs}]+$/u.test(serial) || utf8Length(serial) > SERIAL_BYTES_MAX)
+    if (!/^[^\p{Cc}\p{Cf}\p{Cs}]+$/u.test(serial) || utf8Length(serial) > SERIAL_BYTES_MAX) {
       throw new InputError(
         `invalid serial number ${JSON.stringify(serial)}`,
         `Use 1 to ${SERIAL_BYTES_MAX} bytes of printable text.`,
       );
-    if (seen.has(serial))
+    }
+    if (seen.has(serial)) {
       throw new InputError(
         `the serial number ${serial} occurs twice`,
         "Give each piece its own serial number.",
         "DUPLICATE",
       );
+    }
     seen.add(serial);
   }
 }

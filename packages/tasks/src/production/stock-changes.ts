@@ -287,8 +287,9 @@ export async function separateShare(
       else if (portion !== undefined) split.push(portion);
       else throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
     }
-    if (whole.length + split.length === 0)
+    if (whole.length + split.length === 0) {
       throw new InputError("the quantity is zero", "Use a positive quantity.", "QUANTITY_ZERO");
+    }
     return encode(sharePlan, { whole, split });
   });
   const plan = decode(sharePlan, saved);
@@ -319,21 +320,23 @@ export async function takeWanted(
 ): Promise<LotQuantities> {
   const lot = await client.require(lots, wanted.id);
   const available = await availableOf(client, wanted, job);
-  if (available.length === 0)
+  if (available.length === 0) {
     throw new InputError(
       "a lot is not one of the job's",
       "Record the output without it. Once the job has ended, amend the job to add the lot.",
       "MATERIAL_MISMATCH",
     );
+  }
   const total = totalOf(available);
   const quantity = wanted.quantity ? quantityIn(wanted.quantity, lot.unit) : total;
   // A job that deviates can use more than it has reserved.
-  if (quantity === 0 || (quantity > total && job === undefined))
+  if (quantity === 0 || (quantity > total && job === undefined)) {
     throw new InputError(
       `only ${formatMeasurement(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
       "Use a smaller quantity, or name another lot.",
       "QUANTITY_EXCEEDED",
     );
+  }
   return allocate(available, quantity);
 }
 

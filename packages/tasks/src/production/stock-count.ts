@@ -61,8 +61,9 @@ async function lostPositions(client: TaskClient, { batch }: Lot, texts: readonly
   const known = new Map((pieces ? await serialsOfBatch(client, pieces) : []).map((it, at) => [it, at]));
   const positions = texts.flatMap((text) => {
     const label = batchSubjectIn(text);
-    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch))
+    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch)) {
       return [label.piece.position];
+    }
     return expandSerials([text]).map((serial) => {
       const position = known.get(serial);
       if (position !== undefined) return position;
@@ -114,21 +115,23 @@ export const restoreLot = task({
       const quantity = stated
         ? quantityIn(stated, record.unit)
         : Quantity.of(positions ? countPositions(positions) : max);
-      if (max === 0 || quantity > max)
+      if (max === 0 || quantity > max) {
         throw new InputError(
           `your remaining write-offs of this lot are ${formatMeasurement(max, record.unit)}`,
           "If there is more on the shelf, count the lot.",
           "QUANTITY_EXCEEDED",
         );
+      }
       const portions = positions
         ? allocatePieces(available, quantity, positions)
         : allocate(available, quantity);
       const lines: SummaryLine[] = [];
-      for (const it of portions)
+      for (const it of portions) {
         lines.push({
           label: await lotLabel(client, it.lot, record),
           value: formatMeasurement(it.quantity, record.unit),
         });
+      }
       await client.confirm({ title: "Return to stock", lines });
       return withinOneStep(portions).map((it) => op("lot.restore", { ...it, reason }));
     });
@@ -292,12 +295,13 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
     );
     if (change > 0) restored.push(it);
   }
-  if (difference < 0)
+  if (difference < 0) {
     throw new InputError(
       `jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`,
       "End those jobs first.",
       "LOT_RESERVED",
     );
+  }
   await client.confirm({
     title: `Count ${formatMeasurement(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
     lines: countLines(unit, recorded, counted, difference),

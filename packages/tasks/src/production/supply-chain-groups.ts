@@ -31,8 +31,9 @@ function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonl
   const outgoing = Map.groupBy(movements, (it) => it.from);
   const replacements = new Map<string, string>();
   for (const { from, to, kind } of movements) {
-    if (kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1)
+    if (kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1) {
       replacements.set(from, to);
+    }
     const isDelivered =
       kind === "split" &&
       outgoing.get(to)?.every((it) => ["shipped", "inTransit", "sold", "deliveredOutside"].includes(it.kind));
@@ -41,11 +42,13 @@ function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonl
       isDelivered &&
       part?.record?.balance?.inStock === 0 &&
       findingsOf(part) === findingsOf(nodes.get(from))
-    )
+    ) {
       replacements.set(to, from);
+    }
   }
-  for (const it of nodes.values())
+  for (const it of nodes.values()) {
     if (roots.includes(it) || it.hasMore || it.kind === "hidden") replacements.delete(it.key);
+  }
   const drawn = (key: string) => replacements.get(key) ?? key;
   return movements.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
 }
@@ -59,8 +62,9 @@ function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Mo
       ? JSON.stringify([record.outsideSupplier, record.version?.join(), record.name])
       : key,
   );
-  for (const [first, ...later] of deliveries.values())
+  for (const [first, ...later] of deliveries.values()) {
     for (const it of later) if (first && !roots.includes(it)) sources.set(it.key, first.key);
+  }
   for (const { from, to, kind } of movements) {
     const isOneBatch =
       ["split", "restored", "recovered"].includes(kind) ||
@@ -72,8 +76,9 @@ function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Mo
       nodes.get(from)?.record &&
       nodes.get(to)?.record &&
       !sources.has(to)
-    )
+    ) {
       sources.set(to, from);
+    }
   }
   const firstOf = (key: string) => {
     // The set ends a cycle, which only a faulty node can report.
@@ -86,15 +91,14 @@ function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Mo
 
 /** The steps from the root, which are negative upstream. */
 function distancesFrom(root: string, movements: readonly Movement[]): ReadonlyMap<string, number> {
-  const [outgoing, incoming] = [
-    Map.groupBy(movements, (it) => it.from),
-    Map.groupBy(movements, (it) => it.to),
-  ];
+  const outgoing = Map.groupBy(movements, (it) => it.from);
+  const incoming = Map.groupBy(movements, (it) => it.to);
   const distances = new Map([[root, 0]]);
   for (const [key, distance] of distances) {
     for (const { to } of outgoing.get(key) ?? []) if (!distances.has(to)) distances.set(to, distance + 1);
-    for (const { from } of incoming.get(key) ?? [])
+    for (const { from } of incoming.get(key) ?? []) {
       if (!distances.has(from)) distances.set(from, distance - 1);
+    }
   }
   return distances;
 }

@@ -114,9 +114,11 @@ class ChainBuilder {
   }
 
   addMovements({ nodes }: Trace, direction: TraceDirection): void {
-    for (const record of nodes.values())
-      if (kindOf(record) !== "shipment")
+    for (const record of nodes.values()) {
+      if (kindOf(record) !== "shipment") {
         for (const edge of distinctEdges(record)) this.addEdge(this.nodeOf(record.id), edge, direction);
+      }
+    }
   }
 
   /** Goods that are rejected or private have no movement of their own that leads to their shipment. */
@@ -124,9 +126,11 @@ class ChainBuilder {
     const linked = new Set(
       [...this.movements.values()].flatMap(({ from, to }) => (from === key ? to : to === key ? from : [])),
     );
-    for (const { record: goods, kind, quantity, unit } of record?.edges ?? [])
-      if (goods !== undefined && !linked.has(goods))
+    for (const { record: goods, kind, quantity, unit } of record?.edges ?? []) {
+      if (goods !== undefined && !linked.has(goods)) {
         this.add({ from: this.nodeOf(goods).key, to: key, kind, quantity, unit }, goods);
+      }
+    }
   }
 
   private addEdge(goods: ChainNode, edge: TraceEdge, direction: TraceDirection): void {
@@ -138,8 +142,9 @@ class ChainBuilder {
     const company = this.companyOf(goods, edge, direction === "forward" ? "customer" : "supplier");
     const stops = [goods, next, company].flatMap((it) => it?.key ?? []);
     const path = direction === "forward" ? stops : stops.toReversed();
-    for (const [at, to] of path.slice(1).entries())
+    for (const [at, to] of path.slice(1).entries()) {
       this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
+    }
     // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
     if (company?.kind !== "customer" || kept === 0) return;
     const held = quantity && Math.min(quantity, kept ?? quantity);
@@ -152,8 +157,9 @@ class ChainBuilder {
 
   private companyOf({ record }: ChainNode, edge: TraceEdge, kind: "customer" | "supplier") {
     const id = edge.partner && idToText("acct", edge.partner);
-    if (id !== undefined)
+    if (id !== undefined) {
       return this.keep({ key: `${kind} ${id}`, id, kind, name: this.names.get(id) ?? id });
+    }
     const customer = edge.kind === "deliveredOutside" ? record?.delivery?.customer : undefined;
     const name = edge.kind === "imported" ? record?.outsideSupplier : customer;
     return name === undefined ? undefined : this.keep({ key: `outside ${kind} ${name}`, kind, name });
@@ -178,8 +184,9 @@ async function readNames(client: TaskClient, records: readonly TraceNode[]) {
     nameOf: (client: TaskClient, id: Id<Kind>) => Promise<string>,
   ) => {
     const distinct = new Map(ids.flatMap((id) => (id ? [[idToText(kind, id), id] as const] : [])));
-    for (const batch of batchesOf([...distinct], PARALLEL_NAMES))
+    for (const batch of batchesOf([...distinct], PARALLEL_NAMES)) {
       await Promise.all(batch.map(async ([text, id]) => names.set(text, await nameOf(client, id))));
+    }
   };
   const versions = records.map((it) => it.version);
   const partners = records.flatMap((it) => it.edges).map((it) => it.partner);
@@ -241,7 +248,8 @@ async function describeMatch(client: TaskClient, id: string): Promise<string> {
 async function traceSources(client: TaskClient, roots: readonly string[], limit: number): Promise<Trace> {
   const trace = (from: readonly string[]) =>
     traceFrom(client, { roots: from }, { limit, direction: "backward" });
-  const [used, me] = [await trace(roots), await readerOf(client)];
+  const used = await trace(roots);
+  const me = await readerOf(client);
   const bought = [...used.nodes.values()]
     .filter((it) => it.outsideSupplier !== undefined && !roots.includes(it.id))
     .map((it) => idFromText("lot", it.id))
@@ -313,11 +321,12 @@ export function downstreamOf(
   isEnd: (node: ChainNode) => boolean = () => false,
 ): readonly ChainNode[] {
   const reached = new Set(starts);
-  for (const node of reached)
+  for (const node of reached) {
     for (const { kind, record = "" } of isEnd(node) ? [] : (node.record?.edges ?? [])) {
       const next = nodes.get(record);
       if (next?.record !== undefined && next.kind !== "shipment" && kind !== "removed") reached.add(next);
     }
+  }
   return [...reached].filter((it) => it.kind !== "shipment");
 }
 

@@ -106,7 +106,8 @@ export async function findBatches(client: TaskClient, text: string) {
   const all = await candidates(client, lots, text);
   const found = (await preferUnreversed(client, [...all])).toReversed();
   const ids = found.map((it) => it.id);
-  const [reported, texts] = [await reportedBatchesOf(client, ids), ids.map((it) => idToText("lot", it))];
+  const reported = await reportedBatchesOf(client, ids);
+  const texts = ids.map((it) => idToText("lot", it));
   const isOwn = (at: number) => reported[at] !== texts[at];
   const hasOwn = ids.some((_, at) => isOwn(at));
   const keys = hasOwn ? reported : await provenBatchesOf(client, ids);
@@ -211,10 +212,11 @@ async function startOfName(client: TaskClient, text: string, options: TraceOptio
       idToText("job", it.id),
     ),
   ];
-  if (start.roots.length + others.length === 0)
+  if (start.roots.length + others.length === 0) {
     return {
       roots: [...(await deliveredLotsOf(client, text)), ...(await shipmentsOfPurchase(client, text))],
     };
+  }
   return {
     ...start,
     roots: [...start.roots, ...others],
@@ -231,10 +233,11 @@ async function findStart(client: TaskClient, text: string, options: TraceOptions
   if (!isRejection(lot)) return await startOfLots(client, [lot], options);
   if (/^(?:job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
   const label = await resolveBatchLabel(client, text);
-  if (label !== undefined)
+  if (label !== undefined) {
     return "piece" in label
       ? await startOfPiece(client, label.piece, direction)
       : await startOfLots(client, [label.batch], options);
+  }
   const named = await startOfName(client, text, options);
   if (named.roots.length > 0) return named;
   const item = isStartProven ? undefined : await findSerial(client, text);
@@ -249,20 +252,23 @@ async function findStart(client: TaskClient, text: string, options: TraceOptions
 
 async function findPosition(client: TaskClient, { roots }: Start, piece: string): Promise<number> {
   const lot = idFromText("lot", roots[0] ?? "");
-  if (isRejection(lot) || roots.length > 1)
+  if (isRejection(lot) || roots.length > 1) {
     throw new InputError(
       "a piece is traced from one lot",
       "Give its serial number alone, or the id of the lot that held it.",
     );
+  }
   const batch = (await client.get(lots, lot).catch(ignoreDenial))?.batch ?? lot;
   const { items } = await findSerials(client, piece);
   const known = items.find((it) => it.batch !== undefined && equalBytes(it.batch, batch))?.position;
   if (known !== undefined) return known;
   // The maker knows the pattern, and so also the pieces that have become units.
   const seed = await client.get(pieceSeeds, lot).catch(ignoreDenial);
-  if (seed?.serials.kind === "pattern")
-    for (let position = 0; position < seed.count; position++)
+  if (seed?.serials.kind === "pattern") {
+    for (let position = 0; position < seed.count; position++) {
       if (patternSerial(seed.serials, position) === piece) return position;
+    }
+  }
   return must((await positionsOf(client, lot, [piece]))[0], "the piece's position").first;
 }
 
@@ -286,9 +292,11 @@ async function readGraph(
   { direction, limit = TRACE_EDGES_DEFAULT }: TraceOptions,
 ) {
   const nodes = new Map<string, TraceNode>();
-  const [queue, seen] = [[...start.roots], new Set(start.roots)];
+  const queue = [...start.roots];
+  const seen = new Set(start.roots);
   let { position } = start;
-  let [edgesLeft, isComplete] = [limit, true];
+  let edgesLeft = limit;
+  let isComplete = true;
   while (queue.length > 0) {
     const ids = queue.splice(0, TRACE_RECORDS_MAX);
     // The output of a job is another batch, with positions of its own.
@@ -340,9 +348,11 @@ function independentRoots(
   return roots.filter((root) => {
     if (reached.has(root) || !nodes.has(root)) return false;
     const queue = [root];
-    for (const id of queue)
-      for (const { record = "" } of nodes.get(id)?.edges ?? [])
+    for (const id of queue) {
+      for (const { record = "" } of nodes.get(id)?.edges ?? []) {
         if (!reached.has(record) && reached.add(record)) queue.push(record);
+      }
+    }
     return true;
   });
 }

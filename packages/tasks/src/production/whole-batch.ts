@@ -47,8 +47,9 @@ export async function readBatches(
   const found = new Map<string, StockBatch>();
   for (const some of batchesOf(ids, BATCH_QUERY_LOTS_MAX)) {
     const query = { owner, lots: some.map((it) => idToText("lot", it)).join(), signal };
-    for (const batch of (await withinRateLimit(() => api.call(listStockBatches, query))).items)
+    for (const batch of (await withinRateLimit(() => api.call(listStockBatches, query))).items) {
       for (const id of batch.named) found.set(idToText("lot", id), batch);
+    }
   }
   return found;
 }
@@ -84,11 +85,13 @@ export async function proveBatch(
   const all = [...entries, ...stock].map((it) => it.record);
   const compared = named.owner ? [...all, { ...named, owner }] : all;
   const identities = new Set<string>();
-  for (const it of new Map(compared.map((lot) => [lot.batch?.join() ?? originText(lot), lot])).values())
+  for (const it of new Map(compared.map((lot) => [lot.batch?.join() ?? originText(lot), lot])).values()) {
     identities.add((await batchIdentity(client, it)) ?? originText(it));
+  }
   const fits = named.owner !== undefined || all.some((it) => originText(it) === originText(named));
-  if (identities.size > 1 || (!fits && reported.isComplete))
+  if (identities.size > 1 || (!fits && reported.isComplete)) {
     throw client.light.unproven("the lots that the node named are not of one batch");
+  }
   return { entries, stock, isComplete: reported.isComplete };
 }
 
@@ -130,10 +133,12 @@ export async function findBatchScope(client: TaskClient, id: Id<"lot">): Promise
   // An auditor holds none of the goods, and traces those of their owner.
   let batch = me && (await readWholeBatch(client, me, id));
   if (batch === undefined && named !== undefined) batch = await readWholeBatch(client, named.owner, id);
-  if (batch === undefined)
+  if (batch === undefined) {
     return { entries: [id], origins: [named?.batch ?? id], isComplete: named?.parents.length === 0 };
+  }
   const [entries, origins]: [OwnLot[], Id<"lot">[]] = [[], []];
-  const [queue, seen] = [[batch], new Set<string>()];
+  const queue = [batch];
+  const seen = new Set<string>();
   let isComplete = true;
   // The loop also visits the batches that it adds.
   for (const it of queue) {

@@ -12,7 +12,8 @@ async function commitmentLines(
   client: TaskClient,
   { lines, currency, payment }: Extract<Op, { kind: "purchase.create" }>,
 ): Promise<readonly SummaryLine[]> {
-  const [total, committed] = [purchaseTotal(lines), committedTotal(lines)];
+  const total = purchaseTotal(lines);
+  const committed = committedTotal(lines);
   if (payment.kind === "outside" || !Amount.is(committed)) return [];
   const late = payment.kind === "invoice" ? payment.terms.lateInterest : undefined;
   const parts = [
@@ -29,11 +30,13 @@ async function commitmentLines(
 /** What an approver must see besides the operation's own fields: its payment or credit, and the terms that it agrees to. */
 export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
   if (it.kind === "purchase.create") return await commitmentLines(client, it);
-  if (it.kind === "purchase.receive")
+  if (it.kind === "purchase.receive") {
     return await excessLines(client, await client.require(purchaseOrders, it.purchase), it.deliveries);
+  }
   if (it.kind === "shipment.adjust") return await adjustmentSummary(client, it, it.items);
-  if (it.kind === "credit.issue" && it.basis.kind === "goods" && (await readAccount(client, it.shipment)))
+  if (it.kind === "credit.issue" && it.basis.kind === "goods" && (await readAccount(client, it.shipment))) {
     return await creditSummary(client, it.shipment, it.basis.items);
+  }
   if (it.kind === "shipment.receive") {
     const shipment = await client.require(shipments, it.shipment);
     const accepted = shipment.items.map(({ quantity }, at) => {
@@ -46,8 +49,9 @@ export async function purchasingLines(client: TaskClient, it: Op): Promise<reado
   if (it.kind !== "purchase.propose" && it.kind !== "purchase.agree") return [];
   const order = await client.require(purchaseOrders, it.purchase);
   // A request for a later revision could agree to a proposal that is made after the approver has looked.
-  if (it.revision !== order.revision)
+  if (it.revision !== order.revision) {
     return [{ label: "Outcome", value: "Unknown, because the request is not for the current terms" }];
+  }
   if (it.kind === "purchase.propose") return [];
   return await summaryOfLines(
     client,

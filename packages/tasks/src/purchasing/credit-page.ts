@@ -42,8 +42,9 @@ export async function readChargedLines(
   const describe = async ({ item, quantity, credit }: CreditLine) => {
     const line = charge.lines[item];
     // A request for approval can name any item.
-    if (line === undefined)
+    if (line === undefined) {
       throw new InputError(`the shipment has no item ${item + 1}`, "Check the request.");
+    }
     const price = line.price ?? (line.line === undefined ? undefined : hidden[line.line]?.price);
     const cost = price && (credits ? lineAmount(price, quantity) : chargedTotal([{ ...line, price }]));
     const part = line.version === undefined ? `Item ${item + 1}` : await versionTitle(client, line.version);

@@ -81,9 +81,10 @@ function heldGoods(charge: Account, earlier: readonly EarlierCredit[]) {
   const all = () => [...credited, ...uncredited];
   for (const { lines, amount, isReturn } of earlier) {
     if (lines.length === 0) reducePrices(all(), amount);
-    for (const line of lines)
+    for (const line of lines) {
       if (isReturn) take(all(), line);
       else credited.push({ ...line, amount: Math.max(0, take(uncredited, line) - (line.credit ?? 0)) });
+    }
   }
   // The account is proven, so it also counts a credit that the node has omitted, or that exceeded its goods' price.
   reducePrices(all(), charge.credited - totalOf(earlier));

@@ -72,30 +72,34 @@ interface DeliveryInput extends Selection {
 
 export async function despatchOutside(client: TaskClient, run: Run, to: string, input: DeliveryInput) {
   const { reference, subcontract } = input;
-  if (subcontract !== undefined && input.customerOrder !== undefined)
+  if (subcontract !== undefined && input.customerOrder !== undefined) {
     throw new InputError("a subcontracted step has no customer's order", "Give only one of them.");
+  }
   const customerOrder = subcontract === undefined ? input.customerOrder : SUBCONTRACT_PREFIX + subcontract;
   await run.submitOnly(async () => {
     const key = { sender: await client.me(), reference };
     if (
       (await getIfReadable(client, shipmentReferences, key)) ??
       (await findOutsideDelivery(client, reference))
-    )
+    ) {
       throw referenceUsedError(reference);
+    }
     const { items: picked, goods } = await pickGoods(client, input, undefined);
     const items = picked.flatMap((it) =>
       it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
     );
-    if (items.length < picked.length)
+    if (items.length < picked.length) {
       throw new InputError(
         "an item that has its own record cannot be delivered outside the network",
         "Transfer it to a participant instead.",
       );
-    if (items.length > DELIVERY_ITEMS_MAX)
+    }
+    if (items.length > DELIVERY_ITEMS_MAX) {
       throw new InputError(
         `the goods are in ${items.length} lots`,
         `Send at most ${DELIVERY_ITEMS_MAX} lots in one delivery.`,
       );
+    }
     const partner = await partnerNamed(client, to);
     await client.confirm({
       title: `Despatch ${reference} to ${partner.name}`,
@@ -177,8 +181,9 @@ async function deliveredPieces(
   );
   const positionOf = async (serial: string) => {
     const label = await resolveBatchLabel(client, serial);
-    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch))
+    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch)) {
       return label.piece.position;
+    }
     throw new InputError(
       `${serial} is not among the delivered pieces`,
       "Check the number, or scan the piece's label.",
@@ -186,8 +191,9 @@ async function deliveredPieces(
     );
   };
   const positions: number[] = [];
-  for (const serial of expandSerials(serials))
+  for (const serial of expandSerials(serials)) {
     positions.push(known.get(serial) ?? (await positionOf(serial)));
+  }
   return toPositions(positions);
 }
 
@@ -219,12 +225,13 @@ async function returnedGoods(client: TaskClient, item: DeliveryItem, stated: Qua
   const pieces = (await client.get(deliveredLots, { company: await client.me(), lot }))?.positions;
   const positions = input.serials && (await deliveredPieces(client, item, pieces ?? [], input.serials));
   const quantity = positions && !input.lines?.[0]?.quantity ? Quantity.of(countPositions(positions)) : stated;
-  if (pieces && !positions && quantity < quantityOutside(item))
+  if (pieces && !positions && quantity < quantityOutside(item)) {
     throw new InputError(
       "the goods have serial numbers",
       "Name the pieces that came back.",
       "PIECES_MISMATCH",
     );
+  }
   return { lot, quantity, positions };
 }
 
@@ -235,26 +242,28 @@ async function buildReturn(
   processing: Processing | undefined,
 ) {
   const step = subcontractOf(note);
-  if (input.scrapRest && (step === undefined || input.reason !== undefined))
+  if (input.scrapRest && (step === undefined || input.reason !== undefined)) {
     throw new InputError(
       `"${SCRAP_REST.options.label}" applies only to a subcontracted step, and takes no reason`,
       "Leave one of them out.",
       "NOT_APPLICABLE",
     );
+  }
   const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
   const name = await describePartner(client, partner);
   // A supplier's delivery note can have the number of an own despatch, which must not come back by mistake.
-  if (reason === undefined)
+  if (reason === undefined) {
     throw new InputError(
       `${note.reference} is your despatch to ${name}`,
       "If these goods have come back, give the reason.",
       "REASON_MISSING",
     );
+  }
   requireOutside(note.items);
   const expected = await expectedBack(client, note);
   const stated = input.lines?.filter((it) => it.quantity?.digits !== 0n);
   const arrivals = await arrivalsOf(client, expected, stated);
-  if (arrivals.length === 0 && !input.scrapRest)
+  if (arrivals.length === 0 && !input.scrapRest) {
     throw new InputError(
       "every quantity is zero",
       `Enter what has arrived${step ? `, or choose "${SCRAP_REST.options.label}"` : ""}.`,
@@ -265,18 +274,21 @@ async function buildReturn(
           : undefined,
       },
     );
-  if (arrivals.length === 0 && (processing ?? input.serials) !== undefined)
+  }
+  if (arrivals.length === 0 && (processing ?? input.serials) !== undefined) {
     throw new InputError(
       "no goods have arrived",
       "Leave out the new part, the new batch and the serial numbers.",
     );
+  }
   requireAtMostSent(expected, arrivals);
-  if (arrivals.length > 1 && input.serials !== undefined)
+  if (arrivals.length > 1 && input.serials !== undefined) {
     throw new InputError(
       `the delivery has ${arrivals.length} lines`,
       "Name the line that came back.",
       "AMBIGUOUS",
     );
+  }
   const rows = await Promise.all(
     arrivals.map(async ({ expected: it, quantity }) => {
       const goods = await returnedGoods(client, must(note.items[it.line], "the item"), quantity, input);
@@ -348,12 +360,13 @@ export async function receiveBack(client: TaskClient, run: Run, reference: strin
   const isReleased =
     processing !== undefined || (isExpected && lots.length > 0 && (await release(client, run, lots)));
   // This step is the last, because staff may need an approval for it.
-  if (scrapped.length > 0)
+  if (scrapped.length > 0) {
     await writeOffScrap(
       client,
       run,
       scrapped.map(({ into, quantity, positions }) => ({ lot: into, quantity, positions })),
     );
+  }
   return { lots, isReleased };
 }
 

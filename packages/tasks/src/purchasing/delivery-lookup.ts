@@ -142,13 +142,14 @@ export async function deliveryRows(
       contact: partners.get(partner)?.contact,
     };
     const items = await Promise.all(note.items.filter(where).map((it) => withTakeBacks(client, it)));
-    for (const item of byBatch(items))
+    for (const item of byBatch(items)) {
       rows.push({
         ...(await nameItem(client, item)),
         ...customer,
         note,
         link: token && deliveryUrl(client.api.url, token),
       });
+    }
   }
   return rows;
 }
@@ -197,8 +198,9 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
 export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK" | "SCRAPPED" | "REVERSED";
 
 export async function deliveryStatus(client: TaskClient, note: DeliveryNote): Promise<DeliveryStatus> {
-  if (note.items.some(isOutstanding))
+  if (note.items.some(isOutstanding)) {
     return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";
+  }
   for (const item of note.items) {
     const { reversed, scrapped } = await withTakeBacks(client, item);
     if (reversed > 0) return "REVERSED";
@@ -209,7 +211,8 @@ export async function deliveryStatus(client: TaskClient, note: DeliveryNote): Pr
 
 export async function readDeliveryPage(client: TaskClient, delivery: OutsideDelivery) {
   const { note, token, partner } = delivery;
-  const [partners, subcontract] = [await PartnerList.read(client), subcontractOf(note)];
+  const partners = await PartnerList.read(client);
+  const subcontract = subcontractOf(note);
   return {
     note,
     status: await deliveryStatus(client, note),

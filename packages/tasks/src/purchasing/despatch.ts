@@ -65,8 +65,9 @@ function parseLimit(text: string) {
   const [, measure, from, to] =
     /^(.+)=(-?\d{1,9}(?:\.\d{1,3})?)\.\.(-?\d{1,9}(?:\.\d{1,3})?)$/.exec(text) ?? [];
   const scaled = (it: string | undefined) => Math.round(Number(it) * 10 ** LOGGER_DECIMALS);
-  if (measure !== undefined && scaled(from) <= scaled(to))
+  if (measure !== undefined && scaled(from) <= scaled(to)) {
     return { measure, min: scaled(from), max: scaled(to) };
+  }
   throw new InputError(
     `invalid limit ${JSON.stringify(text)}`,
     'Write MEASURE=MIN..MAX, as in "temperature C=2..8".',
@@ -173,11 +174,12 @@ function pack(
   { packing, perPallet, perCase, ssccs }: DespatchInput,
 ): readonly Pallet[] {
   const outerSize = perPallet ?? perCase;
-  if (packing && outerSize)
+  if (packing && outerSize) {
     throw new InputError(
       "the packing is given twice",
       "Give a packing file, or quantities per pallet and case.",
     );
+  }
   if (packing) return packByRows(goods, packing);
   if (outerSize) return packBySize(goods, outerSize, perPallet && perCase);
   return ssccs ? [{ sscc: "", contents: contentsOf(goods), cases: [] }] : [];
@@ -190,16 +192,18 @@ async function withCodes(
 ): Promise<readonly Pallet[]> {
   const packages = [...pallets, ...pallets.flatMap((it) => it.cases)];
   const blank = packages.filter((it) => it.sscc === "");
-  if (ssccs.length > blank.length)
+  if (ssccs.length > blank.length) {
     throw new InputError(`got ${ssccs.length} SSCCs, but need only ${blank.length}`, "Check the packing.");
+  }
   const given = [...packages.map((it) => it.sscc), ...ssccs].sort((a, b) => a.localeCompare(b));
   const repeated = given.find((it, at) => it !== "" && it === given[at + 1]);
-  if (repeated)
+  if (repeated) {
     throw new InputError(
       `the SSCC ${repeated} occurs twice`,
       "Give each pallet and case its own.",
       "SSCC_USED",
     );
+  }
   const codes = [...ssccs, ...(await newSsccs(client, blank.length - ssccs.length, prefix))];
   const assigned = new Map(blank.map((it, at) => [it, must(codes[at], "a code")]));
   const coded = (it: Pallet["cases"][number]) => ({ ...it, sscc: assigned.get(it) ?? it.sscc });
@@ -250,10 +254,12 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run,
   const { reference, purchase, logger, limits } = input;
   const order = purchase && (await client.require(purchaseOrders, purchase));
   const receiver = to ?? order?.buyer;
-  if (receiver === undefined)
+  if (receiver === undefined) {
     throw new InputError("the shipment has no receiver", "Name a purchase order or a receiver.");
-  if ((logger === undefined) !== (limits === undefined))
+  }
+  if ((logger === undefined) !== (limits === undefined)) {
     throw new InputError("a logger needs a key and limits", "Give both, or neither.");
+  }
   if (await findOutsideDelivery(client, reference)) throw referenceUsedError(reference);
   const saved = await run.remember("plan", async () =>
     encode(planSchema, await planDespatch(client, input, order, receiver)),
@@ -277,8 +283,9 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run,
       until: client.after(input.until),
     });
   // Without pallets and batches, a packing list would add nothing to the shipment's record.
-  if (packing.pallets.length === 0 && packing.items.every((it) => it.batchId === undefined))
+  if (packing.pallets.length === 0 && packing.items.every((it) => it.batchId === undefined)) {
     return () => despatch();
+  }
   await client.checkBeforeUpload([despatch()], () => run.isSigned(STEP));
   const file = await storeDocument(client, run, await encryptPackingList(encoded, key), "public");
   return () => despatch(file);

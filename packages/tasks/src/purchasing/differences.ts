@@ -34,18 +34,20 @@ const WHOLE_SHIPMENT = "";
 /** With `only`, all reported goods must be on that pallet. */
 export function differencesOf(packing: Packing, findings: Findings, only?: Pallet): ReceiptDifference[] {
   const { goods } = packing;
-  const [all, findSerials] = [contentsOf(goods), serialFinder(goods)];
+  const all = contentsOf(goods);
+  const findSerials = serialFinder(goods);
   const reported: (Content & { readonly kind: Shortfall })[] = [];
   /** What has not been reported yet, by SSCC. */
   const remaining = new Map<string, readonly Content[]>();
   const byQuantity = (text: string, within: readonly Content[], name: string, amount: string) => {
     const named = name === "" ? within : contentsNamed(goods, within, name);
-    if (named.length > 1 && amount !== "all")
+    if (named.length > 1 && amount !== "all") {
       throw new InputError(
         `${text} fits several items`,
         "Write ITEM=QUANTITY or SSCC/ITEM=QUANTITY, with the item's number.",
         "AMBIGUOUS",
       );
+    }
     const taken = mergeContents(reported);
     const unreported = named.map(({ item, quantity, positions }) => ({
       item,
@@ -56,33 +58,37 @@ export function differencesOf(packing: Packing, findings: Findings, only?: Palle
     return takeQuantity(goods, unreported, amount);
   };
   const entries = SHORTFALLS.flatMap((kind) => (findings[kind] ?? []).map((text) => ({ kind, text })));
-  if (entries.length > ENTRIES_MAX)
+  if (entries.length > ENTRIES_MAX) {
     throw new InputError(
       `got ${entries.length} differences, and the limit is ${ENTRIES_MAX}`,
       "Report whole pallets, ranges of serial numbers or quantities.",
     );
+  }
   // A quantity takes the lowest pieces that no other entry names, so the most specific entries go first.
   const rank = (text: string) => (BY_QUANTITY.test(text) ? (/^\d{18}/.test(text) ? 1 : 2) : 0);
   for (const { kind, text } of entries.sort((a, b) => rank(a.text) - rank(b.text))) {
     const [, sscc, name = "", amount] = BY_QUANTITY.exec(text) ?? [];
     const box = findPackage(packing, amount === undefined ? ssccIn(text) : sscc);
-    if (sscc !== undefined && box === undefined)
+    if (sscc !== undefined && box === undefined) {
       throw new InputError(`${sscc} is not in this shipment`, "Check the code.", "NOT_FOUND");
+    }
     const contents =
       amount === undefined
         ? (box?.contents ?? findSerials(text))
         : byQuantity(text, box?.contents ?? all, name, amount);
-    if (only && ((box && box.pallet !== only) || !subtractContents(only.contents, contents)))
+    if (only && ((box && box.pallet !== only) || !subtractContents(only.contents, contents))) {
       throw new InputError(`${text} is not on this pallet`, "Report it with its own pallet.", "NOT_FOUND");
+    }
     const scopes = [{ sscc: WHOLE_SHIPMENT, contents: all }, ...(box ? [box, box.pallet] : [])];
     for (const [code, whole] of new Map(scopes.map((it) => [it.sscc, it.contents]))) {
       const rest = subtractContents(remaining.get(code) ?? whole, contents);
-      if (rest === undefined)
+      if (rest === undefined) {
         throw new InputError(
           `${text} overlaps another difference`,
           "Report each piece only once.",
           "QUANTITY_EXCEEDED",
         );
+      }
       remaining.set(code, rest);
     }
     reported.push(...contents.map((it) => ({ ...it, kind })));

@@ -25,10 +25,12 @@ async function itemTitle(client: TaskClient, event: Named, of: string | undefine
 
 /** OP-3, OP-5: the ledger splits a lot for each outside delivery, and again for what it deducts from one. */
 async function deliveryTitle(client: TaskClient, event: Named, of: string | undefined) {
-  if (isEvent(event, "delivery.reduced") && event.isOffered)
+  if (isEvent(event, "delivery.reduced") && event.isOffered) {
     return "Offered to the customer, who has joined the network";
-  if (isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX))
+  }
+  if (isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX)) {
     return "Despatch reversed";
+  }
   if (isEvent(event, "delivery.sent") || isEvent(event, "delivery.reduced")) {
     const company = event.sender;
     const lot = await client.get(deliveredLots, { company, lot: event.lot }).catch(ignoreDenial);

@@ -146,12 +146,13 @@ function divide(named: readonly ExpectedLine[], given: ReceiptLine): Arrival[] {
   const open = named.reduce((sum, it) => sum + it.open, 0);
   let left = given.quantity ? quantityIn(given.quantity, unit) : open;
   // The lots of one batch are alike. Other lines differ in their history, price or date.
-  if (named.length > 1 && left !== open && (batch === "" || named.some((it) => it.batch !== batch)))
+  if (named.length > 1 && left !== open && (batch === "" || named.some((it) => it.batch !== batch))) {
     throw new InputError(
       `${given.part} is on several lines`,
       `Name the line instead of the part:\n${listExpected(named)}`,
       "AMBIGUOUS",
     );
+  }
   return named.map((expected, at) => {
     const quantity = Quantity.of(at === named.length - 1 ? left : Math.min(left, expected.open));
     left -= quantity;

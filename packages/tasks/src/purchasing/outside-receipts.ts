@@ -38,14 +38,15 @@ async function batchOf(
   const id = must(version, "the part");
   const known = (await findKnownBatch(client, id, number))?.record;
   const warnings = [...(await knownBatchWarnings(client, id, number))];
-  if (known?.origin === "imported")
+  if (known?.origin === "imported") {
     client.warn(
       `Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`,
     );
-  else if (known !== undefined)
+  } else if (known !== undefined) {
     warnings.push(
       `You made batch ${number} of ${part}. If a customer has returned these goods, open your despatch to that customer and receive them there instead.`,
     );
+  }
   const batch = { number, bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore) };
   return { batch, warnings };
 }
@@ -66,10 +67,8 @@ export async function excessLines(
     }))
     .filter((it) => it.excess > 0);
   if (excesses.length === 0) return [];
-  const [priced, currency] = [
-    await readableLines(client, order),
-    await purchaseCurrency(client, order.currency),
-  ];
+  const priced = await readableLines(client, order);
+  const currency = await purchaseCurrency(client, order.currency);
   return excesses.map((it) => {
     const price = priced[it.line]?.price;
     const amount = addedAmount(price, must(order.lines[it.line], "the line").received + it.open, it.excess);
@@ -82,8 +81,9 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
   const order = await client.require(purchaseOrders, purchase);
   const expected = await expectedOnOrder(client, order);
   const arrivals = await arrivalsOf(client, expected, delivery.lines);
-  if (arrivals.length === 0)
+  if (arrivals.length === 0) {
     throw new InputError(`these goods of ${order.reference} have all been received`, "", "WRONG_STATUS");
+  }
   const notes = delivery.deliveryNote ? [`Delivery note: ${delivery.deliveryNote}.`] : [];
   for (const it of expected) {
     const arrived = arrivedOn(it, arrivals);
@@ -108,10 +108,12 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
 
 export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: string, delivery: Delivery) {
   const { lines = [], serials } = delivery;
-  if (lines.length === 0 || lines.some((it) => it.quantity === undefined))
+  if (lines.length === 0 || lines.some((it) => it.quantity === undefined)) {
     throw new InputError("goods without an order need a part and a quantity", "Enter both on each line.");
-  if (serials !== undefined && lines.length > 1)
+  }
+  if (serials !== undefined && lines.length > 1) {
     throw new InputError("serial numbers must be of one part", "Receive each part separately.");
+  }
   const partner = await partnerNamed(client, from);
   const rows: FieldsOf<"lot.import">["rows"][number][] = [];
   const received: string[] = [];

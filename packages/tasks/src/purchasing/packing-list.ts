@@ -158,9 +158,11 @@ export function subtractContents(
 ): Content[] | undefined {
   const left = new Map(whole.map((it) => [it.item, it]));
   if (left.size < whole.length) return undefined;
-  for (const { item, quantity, positions = [] } of parts)
-    if (!isAscending(positions) || countPositions(positions) !== (left.get(item)?.positions ? quantity : 0))
+  for (const { item, quantity, positions = [] } of parts) {
+    if (!isAscending(positions) || countPositions(positions) !== (left.get(item)?.positions ? quantity : 0)) {
       return undefined;
+    }
+  }
   // Subtracting one part at a time would copy the remaining ranges for each part.
   for (const { item, quantity, positions = [] } of mergeContents(parts)) {
     const held = left.get(item);
@@ -188,10 +190,12 @@ export function checkPackingList(
   const all = contentsOf(
     shipment.items.map(({ quantity }, at) => ({ quantity, positions: items[at]?.positions })),
   );
-  if (items.length !== all.length || subtractContents(all, all) === undefined)
+  if (items.length !== all.length || subtractContents(all, all) === undefined) {
     throw mismatch("has other items than the shipment");
-  if (pallets.map((it) => it.sscc).join() !== shipment.ssccs.join())
+  }
+  if (pallets.map((it) => it.sscc).join() !== shipment.ssccs.join()) {
     throw mismatch("has other pallets than the shipment");
+  }
   const codes = pallets.flatMap((it) => [it, ...it.cases]).map((it) => it.sscc);
   if (codes.length - pallets.length > CASES_MAX) throw mismatch(`has more than ${CASES_MAX} cases`);
   if (new Set(codes).size < codes.length) throw mismatch("repeats an SSCC");
@@ -201,16 +205,19 @@ export function checkPackingList(
       all,
       pallets.flatMap((it) => it.contents),
     )?.length !== 0
-  )
+  ) {
     throw mismatch("does not add up to the shipment's items");
-  for (const { sscc, contents, cases } of pallets)
+  }
+  for (const { sscc, contents, cases } of pallets) {
     if (
       subtractContents(
         contents,
         cases.flatMap((it) => it.contents),
       ) === undefined
-    )
+    ) {
       throw mismatch(`has cases that do not match pallet ${sscc}`);
+    }
+  }
 }
 
 async function applyCipher(use: "encrypt" | "decrypt", key: Digest, bytes: Uint8Array): Promise<Uint8Array> {

@@ -83,11 +83,12 @@ export function serialFinder(goods: readonly Goods[]): (text: string) => Content
   const finders = goods.map(pieceFinder);
   let count = 0;
   const find = (serial: string): Content => {
-    if (++count > NAMED_SERIALS_MAX)
+    if (++count > NAMED_SERIALS_MAX) {
       throw new InputError(
         `got more than ${NAMED_SERIALS_MAX} serial numbers`,
         "Use quantities for the rest.",
       );
+    }
     const label = /piece1\w+/i.exec(serial)?.[0];
     const token = label === undefined ? undefined : parseToken(label.toLowerCase());
     const [found, ...others] = finders.flatMap((finder, item) => {
@@ -96,12 +97,13 @@ export function serialFinder(goods: readonly Goods[]): (text: string) => Content
         ? []
         : [{ item, quantity: 1, positions: goods[item]?.positions && toPositions([position]) }];
     });
-    if (others.length > 0)
+    if (others.length > 0) {
       throw new InputError(
         `several items have the serial number ${serial}`,
         "Scan its label instead.",
         "AMBIGUOUS",
       );
+    }
     if (found !== undefined) return found;
     throw new InputError(
       `${JSON.stringify(serial)} is not in this shipment`,
@@ -131,8 +133,9 @@ export function takeQuantity(
   amount: string,
 ): readonly Content[] {
   const [first] = contents;
-  if (first === undefined)
+  if (first === undefined) {
     throw new InputError("no such goods are left", "Check the part, batch or item number.", "NOT_FOUND");
+  }
   const { unit } = must(goods[first.item], "the item");
   const held = contents.reduce((sum, it) => sum + it.quantity, 0);
   const quantity = amount === "all" ? held : quantityIn(parseMeasurement(amount), unit);
@@ -145,15 +148,16 @@ export function takeQuantity(
 }
 
 function checkPackageCounts(pallets: number, cases: number): void {
-  if (pallets > SHIPMENT_PALLETS_MAX || cases > CASES_MAX)
+  if (pallets > SHIPMENT_PALLETS_MAX || cases > CASES_MAX) {
     throw new InputError(
       `a shipment has at most ${SHIPMENT_PALLETS_MAX} pallets and ${CASES_MAX} cases`,
       "Use larger ones, or split the shipment.",
     );
+  }
 }
 
 function* divide(goods: readonly Goods[], contents: readonly Content[], size: Measurement) {
-  for (let left = contents; left[0] !== undefined; ) {
+  for (let left = contents; left[0] !== undefined;) {
     const taken = firstOf(left, quantityIn(size, must(goods[left[0].item], "the item").unit));
     left = must(subtractContents(left, taken), "the remaining goods");
     yield { sscc: "", contents: taken };
@@ -168,7 +172,7 @@ export function packBySize(goods: readonly Goods[], perPallet: Measurement, perC
     contentsOf(goods),
     ({ item }) => `${goods[item]?.description} ${goods[item]?.unit}`,
   );
-  for (const contents of byPart.values())
+  for (const contents of byPart.values()) {
     for (const pallet of divide(goods, contents, perPallet)) {
       const cases: Pallet["cases"][number][] = [];
       pallets.push({ ...pallet, cases });
@@ -178,6 +182,7 @@ export function packBySize(goods: readonly Goods[], perPallet: Measurement, perC
         checkPackageCounts(pallets.length, ++caseCount);
       }
     }
+  }
   return pallets;
 }
 
@@ -244,8 +249,12 @@ class UnpackedGoods {
     const pieces = contents.flatMap(({ item, positions = toPositions([0]) }) =>
       listPositions(positions).map((it) => item * PIECES_MAX + it),
     );
-    if (pieces.some((it) => this.takenPieces.has(it)) || subtractContents(this.left, contents) === undefined)
+    if (
+      pieces.some((it) => this.takenPieces.has(it)) ||
+      subtractContents(this.left, contents) === undefined
+    ) {
       throw new Error("an earlier row already has these pieces");
+    }
     for (const it of pieces) this.takenPieces.add(it);
     this.pending.push(...contents);
     return contents;
@@ -281,11 +290,12 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
     }
   });
   const left = unpacked.rest();
-  if (left[0] !== undefined)
+  if (left[0] !== undefined) {
     throw new InputError(
       `the packing file leaves out ${describeContent(goods, left[0])}`,
       "Add a row, or despatch less.",
     );
+  }
   const packageOf = ([name, own]: [string, typeof packed]) => ({
     sscc: codeOf(name),
     contents: mergeContents(own.flatMap((it) => it.contents)),

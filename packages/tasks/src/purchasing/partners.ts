@@ -27,12 +27,13 @@ export const setPartner = task({
     run.submitOnly(async () => {
       const list = await PartnerList.read(client);
       const partner = list.findOrAdd(name);
-      if (rename !== undefined && (list.find(rename) ?? partner) !== partner)
+      if (rename !== undefined && (list.find(rename) ?? partner) !== partner) {
         throw new InputError(
           `another partner is named ${JSON.stringify(rename)}`,
           "Choose another name.",
           "DUPLICATE",
         );
+      }
       list.change({ ...partner, name: rename ?? partner.name, contact: contact ?? partner.contact });
       return await list.changes();
     }),

@@ -114,8 +114,9 @@ async function stoppedLot(client: TaskClient, lot: Found<"lot", Lot>): Promise<S
   // A release does not lift a block, and nobody can acknowledge one.
   const refusal = await refusalOfLot(client, lot.id);
   const hasWarning = refusal !== undefined;
-  if (status === "BLOCKED" || isBlocked || refusal === "LOT_BLOCKED")
+  if (status === "BLOCKED" || isBlocked || refusal === "LOT_BLOCKED") {
     return { ...lot, why: "blocked", hasWarning };
+  }
   if (status === "QUARANTINED") return { ...lot, why: "in quarantine", hasWarning };
   return hasWarning ? { ...lot, why: "with a warning", hasWarning } : undefined;
 }
@@ -128,14 +129,17 @@ function wayToSend(stopped: readonly StoppedLot[]) {
   const release = ({ id }: StoppedLot) => suggest("production.lot.release", idToText("lot", id));
 
   const unmarked = quarantined.find((it) => !it.hasWarning);
-  if (unmarked !== undefined)
+  if (unmarked !== undefined) {
     return { advice: "Production or quality staff must release the goods first.", fix: release(unmarked) };
-  if (stopped.some((it) => it.why === "with a warning"))
+  }
+  if (stopped.some((it) => it.why === "with a warning")) {
     return { advice: `To send goods despite a warning, ${DESPITE_WARNING}.` };
+  }
 
   const [marked] = quarantined;
-  if (marked === undefined)
+  if (marked === undefined) {
     return { advice: "Blocked goods cannot be sent until their certifier unblocks them." };
+  }
   return {
     advice: `To send goods despite a warning, release them from quarantine. Then ${DESPITE_WARNING}.`,
     fix: release(marked),
@@ -149,12 +153,13 @@ async function shortageError(client: TaskClient, problem: string, wanted: readon
     const found = lot.record.left > 0 ? await stoppedLot(client, lot) : undefined;
     if (found !== undefined) stopped.push(found);
   }
-  if (stopped.length === 0)
+  if (stopped.length === 0) {
     return new InputError(
       problem,
       "Reserved or expired lots, failed batches and other revisions do not count. An order takes only the parts of its open lines.",
       "QUANTITY_EXCEEDED",
     );
+  }
 
   const amounts = Array.from(Map.groupBy(stopped, (it) => `${it.why} ${it.record.unit}`).values(), (all) => {
     const { why, record } = must(all[0], "a lot");
@@ -241,12 +246,13 @@ class Picker {
     let missing = named.quantity
       ? quantityIn(named.quantity, record.unit)
       : Math.min(free, this.openQuantity(record.version)) || free;
-    if (missing === 0 || missing > free)
+    if (missing === 0 || missing > free) {
       throw new InputError(
         `${(await batchNumberOf(client, record)) || record.class} has only ${formatMeasurement(free, record.unit)} available`,
         "Despatch less, or choose another lot.",
         "QUANTITY_EXCEEDED",
       );
+    }
     for (const it of stock) {
       const taken = Math.min(it.free, missing);
       await this.take(it, taken);
@@ -274,13 +280,14 @@ class Picker {
   private async requireInStock(serial: string) {
     const { items } = await findSerials(this.client, serial);
     const [item, other] = items.filter((it) => it.status === "IN_STOCK");
-    if (item === undefined)
+    if (item === undefined) {
       throw new InputError(
         `${serial} is not in your available stock`,
         "Check the serial number.",
         "NOT_FOUND",
         { fix: suggest("production.serial.show", serial) },
       );
+    }
     if (other === undefined) return item;
     const numbers = items.flatMap((it) => it.batchNumber || []).join(", ");
     throw new InputError(
@@ -332,12 +339,13 @@ class Picker {
       const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`;
       throw await shortageError(client, problem, await findOwnLots(client, (it) => isOf(it, id)));
     }
-    if (this.items.length === 0)
+    if (this.items.length === 0) {
       throw await shortageError(
         client,
         "there is nothing to despatch",
         await findOwnLots(client, (it) => isRequested(it) && this.openQuantity(it.version) > 0),
       );
+    }
   }
 
   private stockOf({ id, record }: Found<"lot", Lot>): Stock {
@@ -363,11 +371,12 @@ class Picker {
 
   /** Assigns up to `wanted` to the next open line of the order. */
   private fillLine(version: Id<"vers"> | undefined, wanted: number, unit: string) {
-    if (this.items.length === SHIPMENT_ITEMS_MAX)
+    if (this.items.length === SHIPMENT_ITEMS_MAX) {
       throw new InputError(
         `a shipment has at most ${SHIPMENT_ITEMS_MAX} lots and units`,
         "Split the shipment.",
       );
+    }
     if (this.lines === undefined) return { line: undefined, quantity: Quantity.of(wanted) };
     const open = this.openLines(version) ?? [];
     const next =
@@ -375,12 +384,13 @@ class Picker {
       this.lines.find(
         (it) => it.open + it.tolerance > 0 && version !== undefined && equalBytes(it.version, version),
       );
-    if (next === undefined)
+    if (next === undefined) {
       throw new InputError(
         `the order has no open line for ${formatMeasurement(wanted, unit)} of these goods`,
         "Check the part and its revision. Despatch less, or agree on a change first.",
         "LINE_EXCEEDED",
       );
+    }
     // DV-7: a tolerance is used only once no other line needs the goods.
     const quantity = Quantity.of(Math.min(wanted, next.open + (open.length > 1 ? 0 : next.tolerance)));
     next.open -= quantity;
@@ -390,7 +400,7 @@ class Picker {
   private async take(stock: Stock, wanted: number): Promise<void> {
     const { client } = this;
     const { version, unit, batch: batchId } = stock.record;
-    for (let missing = wanted; missing > 0; ) {
+    for (let missing = wanted; missing > 0;) {
       const { line, quantity } = this.fillLine(version, missing, unit);
       const positions = stock.positions && lowestPositions(stock.positions, quantity);
       stock.positions &&= subtractPositions(stock.positions, positions ?? []);
@@ -422,18 +432,21 @@ export async function pickGoods(
   order: PurchaseOrder | undefined,
 ): Promise<Pick<Picker, "items" | "goods">> {
   const { parts = [], lots: named = [], units: unitIds = [], serials } = selection;
-  if (serials !== undefined && (named.length > 1 || named[0]?.quantity !== undefined || parts.length > 0))
+  if (serials !== undefined && (named.length > 1 || named[0]?.quantity !== undefined || parts.length > 0)) {
     throw new InputError(
       "serial numbers must be of one batch",
       "Name at most one batch, without a quantity, and no parts.",
     );
+  }
   const picker = new Picker(client, order);
   for (const id of unitIds) await picker.addUnit(id);
   if (serials !== undefined) await picker.addSerials(serials, named[0]);
   else for (const lot of named) await picker.addLot(lot);
-  if (parts.length > 0) await picker.addParts(parts);
-  else if (order !== undefined && picker.items.length === 0)
+  if (parts.length > 0) {
+    await picker.addParts(parts);
+  } else if (order !== undefined && picker.items.length === 0) {
     await picker.addParts(order.lines.map((it) => ({ id: it.version })));
+  }
   if (picker.items.length > 0) return picker;
   throw new InputError(
     "there is nothing to despatch",

@@ -100,12 +100,13 @@ export async function pricedLines(
 ): Promise<readonly LineTerms[]> {
   if (hiddenPrices === undefined) return lines;
   const file = await findConfidential(client, hiddenPrices.registrant, hiddenPrices.digest);
-  if (file === undefined)
+  if (file === undefined) {
     throw new InputError(
       "you cannot read the order's hidden prices",
       "Ask their author to share the document.",
       "NOT_FOUND",
     );
+  }
   const values = await readConfidential(client, file, run);
   return lines.map((line, index) => {
     const text = /^\d{1,16}\/[1-9]\d{0,15}(\/\d{1,5})?$/.exec(values[priceName(index)] ?? "")?.[0];

@@ -52,31 +52,36 @@ export interface Processing extends Values<typeof PROCESSED_FIELDS> {
 const KEEP_BATCH = "Receive the goods without a new part or batch";
 
 async function requireProductionRights(client: TaskClient): Promise<void> {
-  const [company, signer] = [await client.me(), await client.holderOf(await client.publicKey())];
+  const company = await client.me();
+  const signer = await client.holderOf(await client.publicKey());
   const member = signer && !equalBytes(signer, company) && (await staffMember(client, company, signer));
-  if (member && !roleCovers(member.staff.roles, "job.declare"))
+  if (member && !roleCovers(member.staff.roles, "job.declare")) {
     throw new InputError(
       "only production staff can record a new batch",
       `${KEEP_BATCH}, or ask production staff to receive them.`,
       "NOT_APPLICABLE",
     );
+  }
 }
 
 async function processedPart(client: TaskClient, stock: readonly Lot[], newPart: Id<"vers"> | undefined) {
   const { version: sent, unit } = must(stock[0], "a lot");
-  if (new Set(stock.map((it) => `${it.version} ${it.class} ${it.unit}`)).size > 1)
+  if (new Set(stock.map((it) => `${it.version} ${it.class} ${it.unit}`)).size > 1) {
     throw new InputError("the goods are of several parts", "Receive each part separately.", "AMBIGUOUS");
+  }
   const version = newPart ?? sent;
   const record = version && (await client.require(designVersions, version));
-  if (!version || !record?.part || !equalBytes(await ownerOf(client, version), await client.me()))
+  if (!version || !record?.part || !equalBytes(await ownerOf(client, version), await client.me())) {
     throw new InputError("the new batch must be of your own part", "Name such a part.", "NOT_YOURS");
+  }
   const part = await versionTitle(client, version);
-  if (unitOfVersion(record) !== unit)
+  if (unitOfVersion(record) !== unit) {
     throw new InputError(
       `${part} is counted in ${unitOfVersion(record)}, but the goods in ${unit}`,
       "Name a part with the same unit.",
       "MATERIAL_MISMATCH",
     );
+  }
   return { version, part, unit, isSamePart: sent !== undefined && equalBytes(sent, version) };
 }
 
@@ -90,31 +95,35 @@ async function defaultNumber(client: TaskClient, stock: readonly Lot[], referenc
 /** Call it before the goods are taken back, so that bad input changes nothing. */
 export async function planProcessedBatch(client: TaskClient, goods: LotQuantities, input: Processing) {
   await requireProductionRights(client);
-  for (const { lot } of goods)
-    if (await isLotMarked(client, lot))
+  for (const { lot } of goods) {
+    if (await isLotMarked(client, lot)) {
       throw new InputError(
         "the goods have a warning",
         `${KEEP_BATCH}. They then enter quarantine.`,
         "LOT_RECALLED",
       );
+    }
+  }
   const stock = await Promise.all(goods.map((it) => client.require(lots, it.lot)));
   const { version, part, unit, isSamePart } = await processedPart(client, stock, input.newPart);
   const isSerialised = stock.every((it) => it.positions !== undefined);
   // PC-7: a part cannot use a serial number twice.
-  if (isSerialised && isSamePart)
+  if (isSerialised && isSamePart) {
     throw new InputError(
       `the serial numbers cannot move to another batch of ${part}`,
       `${KEEP_BATCH}, or name another part.`,
       "PIECES_MISMATCH",
     );
+  }
   const quantity = Quantity.of(totalOf(goods));
   const isInBill = await meetsBill(client, version, quantity, goods);
-  if (!isInBill && !isSamePart)
+  if (!isInBill && !isSamePart) {
     throw new InputError(
       `the bill of ${part} does not make ${formatMeasurement(quantity, unit)} from only these goods`,
       `${KEEP_BATCH}, and then record a batch of ${part}.`,
       "MATERIAL_MISMATCH",
     );
+  }
   const number = input.newBatch ?? (await defaultNumber(client, stock, input.reference));
   await requireNewNumber(client, version, number);
   // BM-1: a part's bill cannot list the part itself.

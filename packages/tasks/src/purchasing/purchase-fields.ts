@@ -82,12 +82,13 @@ async function parsePart(
   order: OrderContext,
 ): Promise<Pick<LineInput, "version" | "line">> {
   const number = /^line (\d+)$/.exec(name)?.[1];
-  if (number === undefined)
+  if (number === undefined) {
     return {
       version:
         (await orderedPart(context.client, name, order)) ??
         (await suppliedVersion(context.client, await versionField().kind.parse([name], context), order)),
     };
+  }
   const line = Number(number) - 1;
   const version = order.lines[line]?.version;
   if (version !== undefined) return { version, line };
@@ -100,11 +101,12 @@ const LINE = /^(.+)=(.+?)(?: at (.+?))?(?: by (.+))?$/s;
 export function linesField(hint: string, orderOf: (context: FieldContext) => Promise<OrderContext>) {
   const parse = async (text: string, context: FieldContext): Promise<LineInput> => {
     const [, name, amount, price, due] = LINE.exec(text.trim()) ?? [];
-    if (name === undefined || amount === undefined)
+    if (name === undefined || amount === undefined) {
       throw new InputError(
         `invalid line ${JSON.stringify(text)}`,
         'Write PART=QUANTITY, as in "R100K=5000".',
       );
+    }
     const { client } = context;
     const order = await orderOf(context);
     const part = await parsePart(name.trim(), context, order);

@@ -62,13 +62,15 @@ async function submitDraft(
   hiding: { readonly reader: Id<"acct"> | undefined } | undefined,
   build: (terms: PurchaseChange) => Op | readonly Op[],
 ) {
-  if (hiding === undefined)
+  if (hiding === undefined) {
     return await run.submitOnly(async () => {
       await client.confirm(await summaryOf(client, draft));
       return build({ lines: draft.lines, hiddenPrices: undefined });
     });
-  if (!(await run.hasEffects()))
+  }
+  if (!(await run.hasEffects())) {
     await client.confirmNow(await summaryOf(client, draft, "Validators cannot read the prices."));
+  }
   const terms = await hidePrices(client, run, draft.lines, hiding.reader);
   return await run.submit("order", async () => build(terms));
 }
@@ -240,8 +242,9 @@ async function changedLines(
     const index = findLine(order, change) ?? lines.length;
     const before = lines[index];
     const { version, quantity, price = before?.price, due = { at: before?.dueAt ?? latest } } = change;
-    if (change.price && !before?.price && vat === undefined && rates.size > 1)
+    if (change.price && !before?.price && vat === undefined && rates.size > 1) {
       throw new InputError("the order's lines have different VAT rates", "Give the rate of the new price.");
+    }
     const usualRate = before?.price ? before.price.vatBps : [...rates][0];
     // A stored price that includes VAT must not get a rate on top.
     const vatBps = change.price || usualRate !== undefined ? (vat ?? usualRate) : undefined;

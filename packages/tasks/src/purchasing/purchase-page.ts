@@ -43,7 +43,8 @@ function netAmount({ price, quantity }: LineTerms): number | undefined {
 function subtotalsOf(lines: readonly LineTerms[]): readonly (readonly [label: string, amount: number])[] {
   const netByRate = new Map<number, number>();
   for (const line of lines.filter((it) => it.quantity > 0)) {
-    const [rate, net] = [line.price?.vatBps, netAmount(line)];
+    const rate = line.price?.vatBps;
+    const net = netAmount(line);
     if (rate === undefined || net === undefined) return [];
     netByRate.set(rate, (netByRate.get(rate) ?? 0) + net);
   }
@@ -159,8 +160,9 @@ export async function summaryOfLines(
 
 export function describePurchasePayment(payment: PurchaseOrder["payment"]): string {
   if (payment.kind === "outside") return "The buyer pays outside the ledger.";
-  if (payment.kind === "receipt")
+  if (payment.kind === "receipt") {
     return "The buyer pays at each receipt. If its balance is too low, an invoice is due at once.";
+  }
   const { period, lateInterest } = payment.terms;
   return `Each receipt issues an invoice that is due after ${durationInWords(period)}. ${describeLateInterest(lateInterest)}`;
 }

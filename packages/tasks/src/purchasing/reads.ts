@@ -259,8 +259,9 @@ export const showShipment = read({
   examples: ["DN-1 --as mia", '"(00)095299990000000019" --as mia'],
   input: { shipment: SCANNED_SHIPMENT.positional() },
   async load(client, { shipment }): Promise<ShownShipment> {
-    if (typeof shipment === "string")
+    if (typeof shipment === "string") {
       return { outside: await readDeliveryPage(client, await findDelivery(client, shipment)) };
+    }
     const page = await readShipmentPage(client, shipment.id);
     return { ...page, sscc: shipment.sscc, packing: await readPacking(client, page.shipment) };
   },

@@ -73,7 +73,8 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
   const { client } = context;
   if (isSscc(ssccIn(text) ?? "")) return idToText("ship", (await findShipmentByScan(client, text)).id);
   if (text.startsWith("ship1")) return idToText("ship", (await resolve(client, shipments, text)).id);
-  const [me, sent] = [await client.me(), await findOutsideDelivery(client, text)];
+  const me = await client.me();
+  const sent = await findOutsideDelivery(client, text);
   if (sent && (await context.valueOf(REASON)) !== undefined) return OWN_DESPATCH;
   const findShipment = async (where: (it: Shipment) => boolean) =>
     text.startsWith("pord1")
@@ -86,12 +87,13 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
     .catch(unlessNotFound)
     .catch(ignoreDenial);
   const open = order && isPurchaseOpen(order.record) ? order : undefined;
-  if (incoming && open?.record.outsideSupplier)
+  if (incoming && open?.record.outsideSupplier) {
     throw new InputError(
       `a shipment and an order are both named ${JSON.stringify(text)}`,
       `Write ${shortId("ship", incoming.id)} for the shipment, or ${shortId("pord", open.id)} for the order.`,
       "AMBIGUOUS",
     );
+  }
   if (!incoming && !open && sent) return OWN_DESPATCH;
   // The task explains why a shipment or an order that has ended cannot be received.
   const shipment = incoming ?? (open ? undefined : await findShipment(() => true));
@@ -153,8 +155,9 @@ const NEW_BATCH = ["batchNumber", "bestBefore"] as const;
 
 function refuseNewBatch(input: ReceiptInput, goods: string): void {
   refuseFields(FIELDS, input, [...NEW_BATCH, "deliveryNote"], goods);
-  if (input.lines?.some((it) => NEW_BATCH.some((name) => it[name] !== undefined)))
+  if (input.lines?.some((it) => NEW_BATCH.some((name) => it[name] !== undefined))) {
     throw new InputError(`a batch number or date does not apply to ${goods}`, "Leave it out.");
+  }
 }
 
 async function receiveFromMember(
@@ -197,21 +200,24 @@ interface Received {
 
 async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promise<Received> {
   const { shipment: source, from } = input;
-  if ((source === undefined) === (from === undefined))
+  if ((source === undefined) === (from === undefined)) {
     throw new InputError(
       "the receipt needs exactly one supplier, shipment or order",
       "Name the shipment or your purchase order. If there is neither, name only the supplier.",
     );
-  if (typeof source !== "string")
+  }
+  if (typeof source !== "string") {
     refuseFields(
       FIELDS,
       input,
       ["newPart", "newBatch", ...(input.scrapRest ? (["scrapRest"] as const) : [])],
       "goods that are not from an outside subcontractor",
     );
+  }
   if (source instanceof Uint8Array) return await receiveFromMember(client, run, input, async () => source);
-  if (from instanceof Uint8Array)
+  if (from instanceof Uint8Array) {
     return await receiveFromMember(client, run, input, () => shipmentFrom(client, from));
+  }
   refuseFields(
     FIELDS,
     input,

@@ -25,8 +25,9 @@ const CONVERTED_PIECE =
 /** The goods that these texts name. A quantity names no pieces, because the lowest ones may have been used. */
 export async function namedGoods(client: TaskClient, shipment: Shipment, texts: readonly string[]) {
   const unitId = texts.find((it) => !isRejection(idFromText("unit", it)));
-  if (unitId !== undefined)
+  if (unitId !== undefined) {
     throw new InputError(`${unitId} is a unit's id`, `Use the serial number. ${CONVERTED_PIECE}`);
+  }
   const packing = await readPacking(client, shipment);
   const isQuantity = (text: string) => /^(?!https?:).*=/s.test(text);
   const parse = (rejected: readonly string[]) => differencesOf(packing, { rejected });
@@ -41,11 +42,13 @@ export async function namedGoods(client: TaskClient, shipment: Shipment, texts: 
 /** Blocked and quarantined lots come first, because they are the likely subject of a return. */
 function stockFrom(own: readonly Stock[], delivered: Id<"lot">): readonly Stock[] {
   const known = new Set([bytesToKey(delivered)]);
-  for (let size = 0; size < known.size; ) {
+  for (let size = 0; size < known.size;) {
     size = known.size;
-    for (const { id, record } of own)
-      if (record.parents.length > 0 && record.parents.every((it) => known.has(bytesToKey(it))))
+    for (const { id, record } of own) {
+      if (record.parents.length > 0 && record.parents.every((it) => known.has(bytesToKey(it)))) {
         known.add(bytesToKey(id));
+      }
+    }
   }
   return ["BLOCKED", "QUARANTINED", "OPEN"].flatMap((status) =>
     own.filter((it) => known.has(bytesToKey(it.id)) && it.record.status === status),
@@ -90,18 +93,20 @@ export async function pickAdjustedGoods(
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });
       lines.push({ label, value: `${formatMeasurement(quantity, unit)} from ${shortId("lot", lot)}` });
     }
-    if (missing > 0 && wanted.positions)
+    if (missing > 0 && wanted.positions) {
       throw new InputError(
         `your lots of ${label} from ${shipment.reference} no longer hold ${missing} of the named pieces`,
         `They were used, passed on or converted. ${CONVERTED_PIECE}`,
         "QUANTITY_EXCEEDED",
       );
-    if (missing > 0)
+    }
+    if (missing > 0) {
       throw new InputError(
         `your unreserved stock of ${label} from ${shipment.reference} is short by ${formatMeasurement(missing, unit)}`,
         "Name less, or name the lot. The supplier can credit goods that you no longer have.",
         "QUANTITY_EXCEEDED",
       );
+    }
   }
   return { items, lines };
 }

@@ -70,12 +70,14 @@ const RETURN_FIELDS = {
 };
 
 async function parseCredit(client: TaskClient, charge: ReceiptCharge | undefined, text: string) {
-  if (charge === undefined || chargedTotal(charge.lines) === 0)
+  if (charge === undefined || chargedTotal(charge.lines) === 0) {
     throw new InputError("these goods have no visible amount to credit", "Name only the goods.");
+  }
   const currency = await purchaseCurrency(client, charge.currency);
   const { amount, per } = parseUnitPrice(text, currency, "pcs");
-  if (per !== 1)
+  if (per !== 1) {
     throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
+  }
   return amount;
 }
 
@@ -178,16 +180,18 @@ async function creditBasis(
 ) {
   const shipment = await client.require(shipments, id);
   const charge = await getIfReadable(client, receiptCharges, id);
-  if (charge === undefined)
+  if (charge === undefined) {
     throw new InputError(
       `${shipment.reference} charged nothing`,
       "Name a shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
+  }
   const amount = text === undefined ? undefined : await parseCredit(client, charge, text);
   if (goods === undefined) {
-    if (amount === undefined)
+    if (amount === undefined) {
       throw new InputError("the credit note has neither goods nor an amount", "Give at least one of them.");
+    }
     return { basis: { kind: "price", amount } as const, lines: await creditSummary(client, id, [], amount) };
   }
   const named = await namedGoods(client, shipment, goods);

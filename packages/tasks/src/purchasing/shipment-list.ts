@@ -71,7 +71,8 @@ function memberShipments(
     });
     const entries = items.map(({ id, record }) => {
       const isIncoming = equalBytes(record.receiver, me);
-      const [at, partner] = [record.despatchedAt, isIncoming ? record.sender : record.receiver];
+      const at = record.despatchedAt;
+      const partner = isIncoming ? record.sender : record.receiver;
       return { at, row: { ...record, id: idToText("ship", id), shipment: record, isIncoming, partner, at } };
     });
     return { items: entries, next };
@@ -87,13 +88,15 @@ function passing(row: ShipmentRow, { status = row.status, search = "" }: Filter)
 
 function outsideDespatches(client: TaskClient, partners: PartnerList, filter: Filter): Source {
   return async (after) => {
-    if (filter.role === "receiver" || !OUTSIDE_STATUSES.includes(filter.status ?? "DELIVERED"))
+    if (filter.role === "receiver" || !OUTSIDE_STATUSES.includes(filter.status ?? "DELIVERED")) {
       return NOTHING;
+    }
     const before = after === undefined ? undefined : Number(after);
     const { deliveries, next } = await latestDeliveries(client, SOURCE_PAGE_ROWS, filter, before);
     const items: Awaited<ReturnType<Source>>["items"][number][] = [];
     for (const { note, partner } of deliveries) {
-      const [at, status] = [note.sentAt, await deliveryStatus(client, note)];
+      const at = note.sentAt;
+      const status = await deliveryStatus(client, note);
       const row = { ...note, status, isIncoming: false, partner: partners.describe(partner), at };
       items.push({ at, row: passing(row, filter) });
     }
@@ -114,7 +117,8 @@ function outsideReceipts(client: TaskClient, me: Id<"acct">, partners: PartnerLi
     const records = await client.getMany(batches, bought);
     const entries = items.map(
       ({ id, record: { version, unit, registered, reversed = 0, registeredAt: at } }) => {
-        const [supplier, batch] = [details[ids.indexOf(id)]?.supplier, records[bought.indexOf(id)]];
+        const supplier = details[ids.indexOf(id)]?.supplier;
+        const batch = records[bought.indexOf(id)];
         if (supplier === undefined || batch === undefined || batch.isReversed) return { at };
         const row = {
           id: idToText("lot", id),
@@ -152,15 +156,16 @@ async function merge(sources: readonly Source[], limit: number, cursor: string |
   const items: ShipmentRow[] = [];
   // An export has no limit, and must be complete.
   const pagesMax = Number.isFinite(limit) ? SOURCE_PAGES_MAX : limit;
-  for (let pages = readers.length; ; ) {
+  for (let pages = readers.length; ;) {
     const spent = readers.find((it) => it.used >= it.page.items.length && it.page.next !== undefined);
     const heads = readers.flatMap((reader) => {
       const entry = reader.page.items[reader.used];
       return entry ? [{ reader, ...entry }] : [];
     });
     if (spent === undefined && heads.length === 0) return { items, next: undefined };
-    if (items.length === limit || (spent && pages === pagesMax))
+    if (items.length === limit || (spent && pages === pagesMax)) {
       return { items, next: readers.map((it) => `${it.used}.${it.after ?? ""}`).join("~") };
+    }
     if (spent) {
       Object.assign(spent, { used: 0, after: spent.page.next, page: await spent.source(spent.page.next) });
       pages++;
@@ -215,13 +220,15 @@ export const listShipments = read({
     ...pageFields("shipments", ROWS_SHOWN, RECORDS_PAGE_MAX),
   },
   async load(client, { limit, cursor, ...filter }) {
-    const [me, partners] = [await client.me(), await PartnerList.read(client)];
+    const me = await client.me();
+    const partners = await PartnerList.read(client);
     const sources = [memberShipments(client, me, filter)];
-    if (partners.all.length > 0)
+    if (partners.all.length > 0) {
       sources.push(
         outsideDespatches(client, partners, filter),
         outsideReceipts(client, me, partners, filter),
       );
+    }
     const { items, next } = await merge(sources, limit, cursor);
     const rows: ListedRow[] = [];
     for (const it of items) rows.push({ ...it, goods: await describeGoods(client, it.items) });

@@ -139,8 +139,9 @@ export async function readPacking(
     return undefined;
   });
   const goods: Goods[] = [];
-  for (const [at, item] of shipment.items.entries())
+  for (const [at, item] of shipment.items.entries()) {
     goods.push(await describeItem(client, item, packing?.items[at]));
+  }
   return { goods, pallets: packing?.pallets ?? [], problem };
 }
 

@@ -141,8 +141,9 @@ export const reverseShipment = task({
   },
   corrects: ["shipment.despatched"],
   async execute(client, { shipment, reason }, run) {
-    if (typeof shipment === "string")
+    if (typeof shipment === "string") {
       return await receiveBack(client, run, shipment, { reason: REVERSAL_PREFIX + reason, isReversal: true });
+    }
     await run.submitOnly(() => op("shipment.takeBack", { shipment, reason }));
     return { isReleased: true };
   },
@@ -318,8 +319,9 @@ async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shi
   const expected = expectedInShipment(shipment, packing);
   const inSendersTerms = async (text: string) => {
     const [, name, amount] = /^(?!https?:|\d{18})(.+)(=.+)$/s.exec(text) ?? [];
-    if (name === undefined || contentsNamed(packing.goods, contentsOf(packing.goods), name).length > 0)
+    if (name === undefined || contentsNamed(packing.goods, contentsOf(packing.goods), name).length > 0) {
       return text;
+    }
     const [own] = await linesOfOwnPart(client, expected, name);
     return own === undefined ? text : own.part + amount;
   };
@@ -328,11 +330,12 @@ async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shi
     for (const it of texts) translated.push(await inSendersTerms(it));
     return translated;
   };
-  if (input.lines !== undefined && (input.missing ?? input.scans) !== undefined)
+  if (input.lines !== undefined && (input.missing ?? input.scans) !== undefined) {
     throw new InputError(
       "the receipt states both what arrived and what is missing",
       "Give only one of them.",
     );
+  }
   const arrivals = await arrivalsOf(client, expected, input.lines);
   requireAtMostSent(expected, arrivals);
   const short = expected.flatMap((it) => {
@@ -384,8 +387,9 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
     return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
   });
   lines.push(...terms.lines);
-  if (shipment.order !== undefined)
+  if (shipment.order !== undefined) {
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
+  }
   await client.confirm({
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,

@@ -35,11 +35,12 @@ export function ssccIn(scan: string): string | undefined {
 
 export function parseSscc(scan: string): string {
   const sscc = ssccIn(scan);
-  if (sscc === undefined)
+  if (sscc === undefined) {
     throw new InputError(
       `${JSON.stringify(scan)} is not an SSCC`,
       "Scan the barcode marked (00), or type its 18 digits.",
     );
+  }
   if (isSscc(sscc)) return sscc;
   throw new InputError(`the SSCC ${sscc} has a wrong check digit`, "Scan or type it again.");
 }
@@ -80,13 +81,15 @@ export async function newSsccs(
   givenPrefix: string | undefined,
 ): Promise<readonly string[]> {
   if (count === 0) return [];
-  const [prefix, sender] = [await ownPrefix(client, givenPrefix), await client.me()];
+  const prefix = await ownPrefix(client, givenPrefix);
+  const sender = await client.me();
   const codes = new Set<string>();
   for (let tries = 0; tries < SSCC_BLOCKS_MAX; tries++) {
     const block = randomDigits(1) + prefix + randomDigits(SSCC_BLOCK_DIGITS - 1 - prefix.length);
     const used = (await getIfReadable(client, usedSsccs, { sender, block })) ?? [];
-    for (let number = 0; number < SSCC_BLOCK_SIZE; number++)
+    for (let number = 0; number < SSCC_BLOCK_SIZE; number++) {
       if (!used.includes(number)) codes.add(ssccOf(block, number));
+    }
     if (codes.size >= count) return [...codes].slice(0, count);
   }
   throw new InputError(`the prefix ${prefix} has too few unused SSCCs`, "Use another prefix.", "SSCC_USED");

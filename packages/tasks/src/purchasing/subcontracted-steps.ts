@@ -56,7 +56,7 @@ async function sourcesOf(client: TaskClient, { parents, batch }: Lot): Promise<r
 export async function describeSteps(client: TaskClient, id: Id<"lot">, record: Lot) {
   const steps = new Set<string>();
   const queue = [{ id, record }];
-  for (const lot of queue)
+  for (const lot of queue) {
     for (const source of (await sourcesOf(client, lot.record)).slice(0, SOURCES_MAX - queue.length)) {
       const earlier = await getIfReadable(client, lots, source);
       if (earlier === undefined || earlier.version?.join() !== record.version?.join()) continue;
@@ -64,6 +64,7 @@ export async function describeSteps(client: TaskClient, id: Id<"lot">, record: L
       const step = earlier.status === "EXHAUSTED" ? await stepBetween(client, source, lot.id) : undefined;
       if (step !== undefined) steps.add(step);
     }
+  }
   return steps.size === 0
     ? undefined
     : `after ${[...steps].sort((a, b) => a.localeCompare(b)).join(" and ")}`;

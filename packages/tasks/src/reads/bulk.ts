@@ -32,10 +32,8 @@ export async function performForEach(
   const records = await client.getMany(entity, ids);
   const named = await Promise.all(
     ids.map(async (key, at) => {
-      const [id, name] = [
-        keyText(entity, key),
-        await recordName(client, entity.idKind ?? "", key, records[at]),
-      ];
+      const id = keyText(entity, key);
+      const name = await recordName(client, entity.idKind ?? "", key, records[at]);
       return { id, name: name ?? shortIdText(id) };
     }),
   );
@@ -55,7 +53,8 @@ export async function performForEach(
   }
   const done = `${ids.length - failures.length - requested} of ${ids.length} done`;
   const outcome = requested > 0 ? `${done}, ${requested} sent for approval` : done;
-  if (failures.length > 0)
+  if (failures.length > 0) {
     throw new InputError(`${outcome}, ${failures.length} failed`, failures.join("\n"), "PARTLY_DONE");
+  }
   return { message: `${task.title}: ${outcome}.`, fields: {}, details: {} };
 }

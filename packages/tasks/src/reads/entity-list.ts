@@ -78,8 +78,9 @@ export async function searchPage<K, V>(
   entity: Entity<K, V>,
   { role, of, status, since, until, after, limit }: RecordFilter,
 ): Promise<Page<{ readonly id: K; readonly record: V }>> {
-  if (of !== undefined)
+  if (of !== undefined) {
     throw new InputError('the filters "role" and "of" cannot be combined', "Remove one of them.");
+  }
   const { items, next } = await client.api.search(entity, {
     party: await (role === undefined ? readerOf(client) : client.me()),
     scope: role === undefined ? "all" : "party",

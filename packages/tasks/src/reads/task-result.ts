@@ -51,13 +51,17 @@ async function detailsOf(
   const details: Record<string, string | readonly string[]> = {};
   for (const { label, part, note } of partsIn(outputs, "text", data)) {
     const name = label.toLowerCase();
-    if (part.kind === "time") details[name] = timeToText(part.time);
-    else if (part.kind === "list" && part.items.every((it) => it.kind === "text"))
+    if (part.kind === "time") {
+      details[name] = timeToText(part.time);
+    } else if (part.kind === "list" && part.items.every((it) => it.kind === "text")) {
       details[name] = await Promise.all(part.items.map((it) => it.text({ client })));
-    else if ("text" in part) details[name] = await valueText(part, note, { client });
-    else if ("lines" in part) details[name] = part.lines;
-    else if (part.kind === "summaries")
+    } else if ("text" in part) {
+      details[name] = await valueText(part, note, { client });
+    } else if ("lines" in part) {
+      details[name] = part.lines;
+    } else if (part.kind === "summaries") {
       for (const line of part.summaries.flatMap((it) => it.lines)) details[line.label] = line.value;
+    }
   }
   return details;
 }
@@ -107,8 +111,10 @@ export async function performTask(
         next = [],
         failure,
       }: TaskReport = typeof written === "string" ? { message: written } : written;
-      const [outputs, data] = [outputsOf(declared), { ...outcome, report: written }];
-      const [fields, details] = [jsonOf(outputs, data), await detailsOf(client, outputs, data)];
+      const outputs = outputsOf(declared);
+      const data = { ...outcome, report: written };
+      const fields = jsonOf(outputs, data);
+      const details = await detailsOf(client, outputs, data);
       return { result, data, report: { message, next, failure, fields, details } };
     }),
   );

@@ -92,7 +92,8 @@ export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
   const canRecall = (it: ChainNode) => it.record?.producers.includes(me) ?? false;
   const affected = downstreamOf(chain, chain.roots);
   const sources = downstreamOf(chain, chain.roots, canRecall).filter(canRecall);
-  const [all, covered] = [new Set(affected), new Set(downstreamOf(chain, sources))];
+  const all = new Set(affected);
+  const covered = new Set(downstreamOf(chain, sources));
   const deliveries = chain.deliveries.filter((it) => all.has(it.goods));
   const stock = affected.filter((it) => it.record?.owner === me && isInStock(it));
   const isGoods = (it: ChainNode) => it.kind !== "job";
@@ -137,10 +138,11 @@ async function rememberPlan(
     const plan = await choose(impactOf(chain, await client.me()), chain);
     const gaps = chain.gaps.map((it) => `The trace is incomplete. ${CHAIN_GAPS[it]}`);
     if (chain.root.kind === "shipment") gaps.push(ONLY_SHIPMENT);
-    if (plan instanceof InputError)
+    if (plan instanceof InputError) {
       throw chain.gaps.every((it) => it === "hidden" || it === "lot")
         ? plan
         : new InputError("nothing was found, but goods may be missing", gaps.join(" "));
+    }
     await check?.(client, chain, plan);
     return utf8ToBytes([plan.ids.join(), plan.stock.join(), ...plan.notes, ...gaps].join("\n"));
   });
@@ -204,8 +206,9 @@ async function stockToQuarantine(client: TaskClient, input: Values<typeof QUARAN
     const { stock, notes } = await rememberPlan(client, { ...input, goods }, run, planQuarantine);
     return { all: idsOf("lot", stock), notes };
   }
-  if (goods !== undefined || recall === undefined)
+  if (goods !== undefined || recall === undefined) {
     throw new InputError("name either goods or a recall", "Give exactly one of them.");
+  }
   // A tab that was closed at the confirmation leaves an outdated list.
   if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
   const all = await rememberIds(run, "lot", async () => {
@@ -245,8 +248,9 @@ export const quarantineAffected = task({
 async function describeCustomers(chain: SupplyChain): Promise<string> {
   const all = customersOf(chain);
   const named = await listOf(all, (it) => `${it.customer.name} (${describeCustomerGoods(it)})`);
-  if (chain.gaps.length > 0)
+  if (chain.gaps.length > 0) {
     return `${named && `Customers include ${named}. `}Some customers may be missing.`;
+  }
   const count = new Set(all.map((it) => it.customer)).size;
   return count === 0
     ? "No customer has these goods."
@@ -259,17 +263,19 @@ async function planRecalls(
   chain: SupplyChain,
 ): Promise<Plan | InputError> {
   const { sources, resold } = impact;
-  if (sources.length === 0)
+  if (sources.length === 0) {
     return new InputError(
       "you did not make these goods, or anything from them",
       "Ask their supplier or certifier to recall them.",
       "NOT_YOURS",
     );
+  }
   const notes = [await describeCustomers(chain)];
-  if (resold.length > 0)
+  if (resold.length > 0) {
     notes.push(
       `Your recall does not reach the goods that you resold to ${await listOf([...new Set(resold.map((it) => it.customer))], (it) => it.name)}. Ask your supplier to recall them.`,
     );
+  }
   if ((await findNamesakes(client, chain)).length > 0) notes.push(NAMESAKE);
   const others = sources.filter((it) => !chain.roots.includes(it));
   // One recall of a batch's origin reaches all its deliveries. One for each would mark the goods several times.
@@ -281,11 +287,12 @@ async function planRecalls(
 /** Unlike a quarantine, a wrong recall is public and reaches customers. */
 async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Plan): Promise<void> {
   const unproven = await withoutProof(client, chain, ids);
-  if (unproven.length > 0)
+  if (unproven.length > 0) {
     throw new InputError(
       `no proof shows that these records contain the goods: ${await listOf(unproven, (it) => it)}`,
       'A link may be private to another company, or the node may be wrong. Check your own records. To recall them anyway, use the option "unproven". In the web app, it is under Details.',
     );
+  }
 }
 
 /** Jobs have no names, so they are counted by their proven product. */
@@ -351,7 +358,7 @@ export const recallAffected = task({
     const opened: Id<"rcll">[] = [];
     const openStep = async (at: number, sources: readonly RecallSource[]) => {
       const receipt = await run.submit(`recalls ${at}`, async () => {
-        if (at === 0)
+        if (at === 0) {
           await client.confirm({
             title: `Open ${counted(all.length, "recall")}`,
             lines: [{ label: "Recalls", value: await describeSources(client, all) }],
@@ -363,6 +370,7 @@ export const recallAffected = task({
               `Your name and the reason are public. Every affected passport will say: ${reason}`,
             ],
           });
+        }
         return sources.map((source) =>
           op("recall.open", { source, reason, notice: undefined, certificates: [] }),
         );
@@ -375,10 +383,11 @@ export const recallAffected = task({
       for (const [at, sources] of steps.entries()) await openStep(at, sources);
     } finally {
       // The error of one step, such as a used-up storage budget, does not mention the earlier steps.
-      if (opened.length > 0 && opened.length < all.length)
+      if (opened.length > 0 && opened.length < all.length) {
         client.warn(
           `Only ${opened.length} of ${all.length} recalls are confirmed. To open the rest, repeat the same request on this device.`,
         );
+      }
     }
     const quarantined = await quarantineOwnStock(client, run, opened, idsOf("lot", plan.stock));
     return { recalls: opened, notes: [...quarantineReport(quarantined), ...plan.notes] };

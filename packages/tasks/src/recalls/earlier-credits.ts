@@ -22,7 +22,8 @@ async function warningsFor(
   ids: readonly Id<"unit">[],
   credited: readonly Id<"ship">[],
 ) {
-  const [origins, name] = [await originsOf(client, ids), await participantName(client, owner)];
+  const origins = await originsOf(client, ids);
+  const name = await participantName(client, owner);
   const warnings: string[] = [];
   for (const shipment of credited) {
     const record = await client.require(shipments, shipment);
@@ -33,11 +34,13 @@ async function warningsFor(
       return origin !== undefined && origins.has(bytesToKey(origin));
     });
     if (!hasUnits.includes(true)) continue;
-    for (const note of await readEarlierCredits(client, shipment))
-      if (!note.isReturn && (note.lines.length === 0 || note.lines.some((it) => hasUnits[it.item])))
+    for (const note of await readEarlierCredits(client, shipment)) {
+      if (!note.isReturn && (note.lines.length === 0 || note.lines.some((it) => hasUnits[it.item]))) {
         warnings.push(
           `You have already credited ${name} for such goods of ${record.reference} (${await describeCreditNote(client, note)}). The refund is paid in addition.`,
         );
+      }
+    }
   }
   return warnings;
 }

@@ -71,7 +71,8 @@ export async function withoutProof(
   const proven = new Set([...firstLots, ...roots.map((it) => it.key)]);
   for (const { key } of roots) for (const id of await shippedGoods(client, key)) proven.add(id);
   const links: { readonly input: string; readonly output: string }[] = [];
-  const [queue, seen] = [candidates.filter((it) => !proven.has(it)), new Set([...proven, ...candidates])];
+  const queue = candidates.filter((it) => !proven.has(it));
+  const seen = new Set([...proven, ...candidates]);
   const origins = new Map(movements.filter((it) => it.kind === "converted").map((it) => [it.to, it.from]));
   const follow = async (output: string) => {
     for (const input of await inputsOf(client, output, origins.get(output))) {

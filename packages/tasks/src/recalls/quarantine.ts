@@ -28,8 +28,9 @@ export async function findRecalledStock(client: TaskClient, id: Id<"rcll">): Pro
   const { items, next } = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), {
     limit: LISTED_LOTS_MAX,
   });
-  if (next !== undefined)
+  if (next !== undefined) {
     client.warn(`Only ${LISTED_LOTS_MAX} of the recall's lots were read. Check your stock list for others.`);
+  }
   const found: Id<"lot">[] = [];
   for (const batch of batchesOf(items.filter((it) => it.left).map((it) => it.id))) {
     const open = await stillOpen(client, batch);
@@ -51,7 +52,8 @@ export async function quarantineLots(
 ): Promise<number> {
   let count = 0;
   for (const [at, batch] of batchesOf(all).entries()) {
-    const [step, open] = [`lots ${at}`, await stillOpen(client, batch)];
+    const step = `lots ${at}`;
+    const open = await stillOpen(client, batch);
     if (open.length === 0 && !(await run.isSigned(step))) continue;
     const isFirst = count === 0;
     const receipt = await run.submit(step, async () => {
@@ -77,8 +79,9 @@ export async function quarantineOwnStock(
   const stock = await rememberIds(run, "lot", async () => {
     const found = [...traced];
     for (const id of opened) {
-      if ((await client.require(recalls, id)).isSpreading)
+      if ((await client.require(recalls, id)).isSpreading) {
         client.warn(`The recall may still reach more of your lots. ${FINISH_LATER}`);
+      }
       found.push(...(await findRecalledStock(client, id)));
     }
     return distinctIds(found);

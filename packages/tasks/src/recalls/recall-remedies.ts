@@ -126,10 +126,12 @@ export const offerRemedy = task({
       refund && { kind: "refund", ...refund },
     ];
     const [remedy, second] = given.filter((it) => it !== undefined);
-    if (remedy === undefined || second !== undefined)
+    if (remedy === undefined || second !== undefined) {
       throw new InputError("name one remedy", "Offer a repair, a replacement or a refund.");
-    if (remedy.kind !== "refund" && named?.length !== 1)
+    }
+    if (remedy.kind !== "refund" && named?.length !== 1) {
       throw new InputError("name one recalled unit", "Only a refund can cover several.");
+    }
     let others: readonly string[] = [];
     const count = await submitForUnits(client, run, {
       async find() {
@@ -139,10 +141,11 @@ export const offerRemedy = task({
         return found.selected;
       },
       async confirm(ids) {
-        if (remedy.kind === "refund")
+        if (remedy.kind === "refund") {
           await confirmRefunds(client, await reviewRefunds(client, recall, ids), remedy, others);
-        else if (remedy.kind === "replacement")
+        } else if (remedy.kind === "replacement") {
           await client.confirm({ title: `Offer ${await describeRemedy(client, remedy)}`, lines: [] });
+        }
       },
       opOf: (unit) => op("recall.offerRemedy", { recall, unit, remedy, until: client.after(expires) }),
     });
@@ -188,18 +191,20 @@ type RemedyChoice = Values<typeof CHOICE_FIELDS>;
 
 function noRemedyError(serial: string, own: readonly UnitRecall[]): InputError {
   const [waiting] = own.filter((it) => it.remedy === undefined);
-  if (own.length === 0)
+  if (own.length === 0) {
     return new InputError(
       `${serial} is not recalled`,
       "For a recalled part, name the part itself. If the recall was cancelled, name the recall.",
       "NOT_RECALLED",
     );
-  if (waiting === undefined)
+  }
+  if (waiting === undefined) {
     return new InputError(
       `${serial} has already had its remedy`,
       "Each recall gives one.",
       "ALREADY_REMEDIED",
     );
+  }
   return new InputError(
     `no remedy is on offer for ${serial}`,
     "Ask the issuer for one.",

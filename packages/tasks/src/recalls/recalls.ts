@@ -93,8 +93,9 @@ export async function describeRecalled(
 ): Promise<string | undefined> {
   const source = await unlessUnreadable(client.get(recallSources, id));
   if (source?.kind === "job") return await describeJob(client, source.id);
-  if (source?.kind === "jobs" && source.ids.length <= NAMED_JOBS_MAX)
+  if (source?.kind === "jobs" && source.ids.length <= NAMED_JOBS_MAX) {
     return (await Promise.all(source.ids.map((it) => describeJob(client, it)))).join("; ");
+  }
   if (source !== undefined) return await describeRecallSource(client, source);
   return version && `units of ${await versionTitle(client, version)}`;
 }
@@ -108,11 +109,12 @@ function timeField(label: string, hint: string, ofDay: "start" | "end") {
       argument: "time",
       async parse(text, context) {
         const time = timeFromText(text, Date.now(), ofDay);
-        if (time === undefined)
+        if (time === undefined) {
           throw new InputError(
             `${JSON.stringify(text)} is not a time`,
             "Write a past time such as 2026-03-31T12:00Z.",
           );
+        }
         return Nanos.of(BigInt(await context.lookUp(`time ${text}`, async () => `${time}`)));
       },
     })
@@ -155,11 +157,12 @@ function sourceOf({
   to,
   units,
 }: Values<typeof SOURCE_FIELDS>): RecallSource {
-  if ([lot, part, design, job, machine, units].filter((it) => it !== undefined).length !== 1)
+  if ([lot, part, design, job, machine, units].filter((it) => it !== undefined).length !== 1) {
     throw new InputError(
       "name one source to recall",
       "Give a lot, a part, a design, a job, a machine or units.",
     );
+  }
   if (lot !== undefined) return { kind: "lot", id: lot };
   if (part !== undefined) return { kind: "version", id: part };
   if (design !== undefined) return { kind: "version", id: design };
@@ -197,11 +200,12 @@ export const recallReasonField = field.text(
 );
 
 export function requireRecallReason(reason: string): void {
-  if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX)
+  if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX) {
     throw new InputError(
       `the reason has ${utf8Length(reason)} bytes, expected 1 to ${RECALL_REASON_BYTES_MAX}`,
       "State the defect and what holders should do in one or two sentences.",
     );
+  }
 }
 
 export const createRecall = task({
@@ -232,7 +236,8 @@ export const createRecall = task({
       .under("As a certifier"),
   },
   async execute(client, input, run) {
-    const [named, { reason, certificates: own = [] }] = [sourceOf(input), input];
+    const named = sourceOf(input);
+    const { reason, certificates: own = [] } = input;
     requireRecallReason(reason);
     // A certificate gives authority over only its own subject.
     const isWholeBatch = named.kind === "lot" && !input.isSingleLot && own.length === 0;
@@ -309,10 +314,11 @@ export const cancelRecall = task({
   async execute(client, { recall }, run) {
     await run.submit("cancel", async () => {
       const { reason, cause } = await client.require(recalls, recall);
-      if (isQualityCause(cause))
+      if (isQualityCause(cause)) {
         throw new InputError("this is a quality warning, not a recall", WITHDRAWAL_NOTE, "WRONG_STATUS", {
           fix: withdrawalProposal(recall),
         });
+      }
       const title = `Cancel the recall ${JSON.stringify(reason)}`;
       await client.confirm({
         title,

@@ -12,7 +12,8 @@ import { counted } from "../runtime/summary.ts";
 
 /** One row for each customer and product. A customer that has returned everything keeps its row. */
 export async function readRecovery(client: TaskClient, id: Id<"rcll">) {
-  const [{ api, signal }, seller] = [client, await client.me()];
+  const { api, signal } = client;
+  const seller = await client.me();
   const { items } = await collectPages((page) =>
     withinRateLimit(() => api.call(listRecalledSales, { id, seller, signal, ...page })),
   );

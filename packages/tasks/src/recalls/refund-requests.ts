@@ -58,11 +58,12 @@ export async function submitForUnits(client: TaskClient, run: Run, steps: UnitSt
   // A tab that was closed at the confirmation leaves an outdated list.
   if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
   const all = await rememberIds(run, "unit", async () => distinctIds(await steps.find()));
-  for (const [at, batch] of batchesOf(all).entries())
+  for (const [at, batch] of batchesOf(all).entries()) {
     await run.submit(`units ${at}`, async () => {
       if (at === 0) await steps.confirm?.(all);
       return batch.map(steps.opOf);
     });
+  }
   return all.length;
 }
 
@@ -154,10 +155,8 @@ export async function reviewRefunds(
   recall: Id<"rcll">,
   ids: readonly Id<"unit">[],
 ): Promise<readonly Review[]> {
-  const [me, source] = [
-    await client.me(),
-    must(await client.get(recallSources, recall), "the recall's source"),
-  ];
+  const me = await client.me();
+  const source = must(await client.get(recallSources, recall), "the recall's source");
   const review = async (unit: Id<"unit">): Promise<Review> => {
     const { serial, maker } = must(await client.get(publicUnits, unit), "a requested unit");
     const request = await client.get(refundRequests, { recall, unit });

@@ -26,7 +26,8 @@ async function provenReleasable(
     ids.map((id) => ({ kind: "lot", id }) as const),
   );
   return ids.filter((_, at) => {
-    const [lot, counts] = [records[at], marks[at]];
+    const lot = records[at];
+    const counts = marks[at];
     return (
       lot?.status === "QUARANTINED" && equalBytes(lot.owner, me) && counts?.open === 0 && !counts.isPending
     );
@@ -37,11 +38,13 @@ async function findReleasable(client: TaskClient, id: Id<"rcll">): Promise<reado
   const { items, next } = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), {
     limit: LISTED_LOTS_MAX,
   });
-  if (next !== undefined)
+  if (next !== undefined) {
     client.warn(`Only ${LISTED_LOTS_MAX} lots were read. Repeat the request for the rest.`);
+  }
   const found: Id<"lot">[] = [];
-  for (const batch of batchesOf(items.map((it) => it.id)))
+  for (const batch of batchesOf(items.map((it) => it.id))) {
     found.push(...(await provenReleasable(client, batch)));
+  }
   if (found.length > 0) return found;
   throw new InputError(
     "this recall has no lot of yours to release",
@@ -52,8 +55,9 @@ async function findReleasable(client: TaskClient, id: Id<"rcll">): Promise<reado
 
 async function confirmRelease(client: TaskClient, ids: readonly Id<"lot">[]): Promise<void> {
   const lines: { readonly label: string; readonly value: string }[] = [];
-  for (const id of ids)
+  for (const id of ids) {
     lines.push({ label: `Lot ${lines.length + 1}`, value: await describeStock(client, id) });
+  }
   await client.confirm({
     title: `Release ${counted(ids.length, "lot")} from quarantine`,
     lines,
@@ -78,7 +82,8 @@ export const releaseRecalled = task({
     const all = await rememberIds(run, "lot", () => findReleasable(client, recall));
     let count = 0;
     for (const [at, batch] of batchesOf(all).entries()) {
-      const [step, ready] = [`lots ${at}`, await provenReleasable(client, batch)];
+      const step = `lots ${at}`;
+      const ready = await provenReleasable(client, batch);
       if (ready.length === 0 && !(await run.isSigned(step))) continue;
       const isFirst = count === 0;
       const receipt = await run.submit(step, async () => {

@@ -38,8 +38,9 @@ async function nameLine(client: TaskClient, line: BillLine): Promise<NamedLine> 
 
 export async function nameLines(client: TaskClient, lines: BillLines): Promise<readonly NamedLine[]> {
   const named: NamedLine[] = [];
-  for (const batch of batchesOf(lines))
+  for (const batch of batchesOf(lines)) {
     named.push(...(await Promise.all(batch.map((it) => nameLine(client, it)))));
+  }
   return named;
 }
 
@@ -54,9 +55,10 @@ export async function addRevisions<L extends BillLine>(
   if (parts.length === 0) return lines;
   const candidates = versionsOfSupplies(await findSupplies());
   const records = new Map<string, Version>();
-  for (const batch of batchesOf([...parts, ...candidates]))
+  for (const batch of batchesOf([...parts, ...candidates])) {
     await Promise.all(
       batch.map(async (id) => records.set(bytesToKey(id), await client.require(designVersions, id))),
     );
+  }
   return withRevisions(lines, candidates, (id) => must(records.get(bytesToKey(id)), "a version"), fixedAt);
 }

@@ -22,10 +22,11 @@ export const channelNodes = list(channelNode, 0, CHANNELS_MAX);
 /** H-2: the id in a channel's state commits to its genesis digest, first validators and terms. */
 export async function requireChannelId(channel: TaskClient, id: Id<"chan">): Promise<void> {
   const link = await channel.get(channelLink, SINGLETON_KEY);
-  if (link === undefined || !equalBytes(link.id, id))
+  if (link === undefined || !equalBytes(link.id, id)) {
     throw new InputError(
       "the node's genesis does not match the channel's registration on the main chain",
       "Disconnect the node, and ask the other members for the channel's id.",
       "WRONG_CHAIN",
     );
+  }
 }

@@ -65,12 +65,13 @@ export async function requireNotPart(client: TaskClient, id: Id<"vers">): Promis
 /** Requires the caller to own the design, and the design not to be on offer (D-5). */
 export async function requireOwnDesign(client: TaskClient, id: Id<"dsgn">): Promise<Design> {
   const design = await client.require(designs, id);
-  if (!equalBytes(design.owner, await client.me()))
+  if (!equalBytes(design.owner, await client.me())) {
     throw new InputError(
       `${await quotedTitle(client, design.head)} belongs to ${await participantName(client, design.owner)}`,
       "Only its owner can do this.",
       "NOT_YOURS",
     );
+  }
   const offer = await client.get(designOffers, id);
   if (offer === undefined || offer.until < client.now()) return design;
   throw new InputError(
@@ -86,12 +87,13 @@ export async function requireOwnVersion(client: TaskClient, id: Id<"vers">): Pro
   const version = await client.require(designVersions, id);
   await requireOwnDesign(client, version.design);
   if (version.status === "LIVE") return version;
-  if (version.part !== undefined)
+  if (version.part !== undefined) {
     throw new InputError(
       `${await quotedTitle(client, id)} is retired`,
       "Use another revision.",
       "WRONG_STATUS",
     );
+  }
   throw new InputError(
     `${await quotedTitle(client, id)} is ${version.status}`,
     version.status === "RETIRED"

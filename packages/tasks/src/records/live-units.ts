@@ -7,8 +7,9 @@ import { suggest } from "../runtime/task.ts";
 
 async function wayToLive(client: TaskClient, id: Id<"unit">, { status, order: orderId }: Unit) {
   const unit = idToText("unit", id);
-  if (status === "INSTALLED")
+  if (status === "INSTALLED") {
     return { advice: "Take it out of its assembly first.", fix: suggest("unit.remove", unit) };
+  }
   if (status !== "MADE") return { advice: "" };
 
   // The ledger takes the royalties from the maker only once the order has ended.

@@ -58,11 +58,12 @@ export async function resolve<Kind extends IdKind, V>(
   const kind = kindOf(entity);
   const exact = idFromText(kind, text);
   if (!isRejection(exact)) return { id: exact, record: await client.require(entity, exact) };
-  if (!isRejection(fromBech32m(text)))
+  if (!isRejection(fromBech32m(text))) {
     throw new InputError(
       `${text} is not the id of a ${nounOf(entity)}`,
       `Expected an id that starts with ${kind}1.`,
     );
+  }
   const labelled = await findByGtin(client, kind, text);
   if (labelled !== undefined) return { id: labelled, record: await client.require(entity, labelled) };
   const isPrefix = isIdPrefix(kind, text);
@@ -82,12 +83,13 @@ export async function resolve<Kind extends IdKind, V>(
   const [only] = fitting;
   if (only !== undefined && fitting.length === 1) return only;
   const name = JSON.stringify(text);
-  if (only !== undefined)
+  if (only !== undefined) {
     throw new InputError(
       `${name} matches ${fitting.length} ${isByBatch ? "batches" : entity.path}`,
       `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
       "AMBIGUOUS",
     );
+  }
   const isDesign = kind === "vers" || kind === "dsgn";
   throw new InputError(
     `no ${nounOf(entity)} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
@@ -137,19 +139,21 @@ async function findByGtin<Kind extends IdKind>(
 
 /** Finds a participant. The ledger proves that a name belongs to only one. */
 export async function resolveParticipant(client: TaskClient, text: string): Promise<Id<"acct">> {
-  if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text)))
+  if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text))) {
     return (await resolve(client, participants, text)).id;
+  }
   const alias = await client.options.alias?.(text);
   if (alias !== undefined) return alias;
   const holders = await client.get(participantNames, nameKey(client.light.chain, text));
   if (holders?.count === 1) return holders.first;
   const name = JSON.stringify(text);
-  if (holders === undefined)
+  if (holders === undefined) {
     throw new InputError(
       `no verified participant is named ${name}`,
       "Check the spelling, or ask the participant for its id.",
       "NOT_FOUND",
     );
+  }
   const choices = await listChoices(client, participants, await candidates(client, participants, text));
   throw new InputError(
     `${holders.count} participants are named ${name}`,
@@ -221,8 +225,9 @@ async function listChoices<Kind extends IdKind, V>(
     if (typeof left === "number" && typeof unit === "string") parts.push(formatMeasurement(left, unit));
     for (const field of PARTY_FIELDS) {
       const party: unknown = fields[field] ?? (entity.idKind === "ordr" && Object(fields["terms"])[field]);
-      if (party instanceof Uint8Array)
+      if (party instanceof Uint8Array) {
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
+      }
     }
     if (entity.idKind === "vers") parts.push(...(await describeVersion(client, toId("vers", id))));
     if (entity.idKind === "lot") parts.push(...(await describeBatch(client, toId("lot", id))));

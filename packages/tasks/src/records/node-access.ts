@@ -82,8 +82,9 @@ export async function openEnvelope<T extends { readonly secret: Uint8Array }>(
     if (envelope === undefined) continue;
     const plaintext = await decryptBytes(envelope.ciphertext, key);
     const content = plaintext && decode(schema, plaintext);
-    if (content === undefined || isRejection(content))
+    if (content === undefined || isRejection(content)) {
       throw invalid("the encrypted part of the invitation is damaged");
+    }
     const secret = toLedgerSecret(content.secret);
     if (isSecretOf(portableHasher, genesis, secret)) return { ...content, secret };
     throw invalid("the invitation's ledger secret does not match its genesis");

@@ -110,10 +110,11 @@ export async function readUnitProcess(client: TaskClient, unit: Id<"unit">): Pro
 /** A participant's name, or a machine's model and serial number. */
 async function signerName(client: TaskClient, { signer }: StepResult): Promise<string | undefined> {
   if (signer === undefined) return undefined;
-  if (signer.kind === "participant")
+  if (signer.kind === "participant") {
     return isPrivatePerson(await client.require(participants, signer.id))
       ? PRIVATE_CUSTOMER
       : await participantName(client, signer.id);
+  }
   const machine = await client.get(publicMachines, signer.id);
   return machine && `${machine.model} (${machine.serial})`;
 }
@@ -142,17 +143,19 @@ export async function readOrderProcess(
   { terms, units }: Pick<Order, "terms" | "units">,
 ): Promise<readonly OrderStepResult[] | undefined> {
   const steps = await findProcess(client, terms.version);
-  if (steps === undefined || steps.length === 0 || units.length === 0)
+  if (steps === undefined || steps.length === 0 || units.length === 0) {
     return steps?.map((step) => ({ step, status: "missing", serials: [] }));
+  }
   const compare = processComparer(client, steps);
   const groups = new Map<string, OrderStepResult>();
   for (let at = 0; at < units.length; at += UNITS_AT_ONCE) {
     const compared = units.slice(at, at + UNITS_AT_ONCE).map((it) => compare(it, PROCESS_EVENTS_MAX));
-    for (const { serial, results } of await Promise.all(compared))
+    for (const { serial, results } of await Promise.all(compared)) {
       for (const it of results) {
         const key = JSON.stringify([it.step.name, stepStatusText(it), it.signer && bytesToKey(it.signer.id)]);
         groups.set(key, { ...it, serials: [...(groups.get(key)?.serials ?? []), serial] });
       }
+    }
   }
   return [...groups.values()].sort((a, b) => steps.indexOf(a.step) - steps.indexOf(b.step));
 }

@@ -120,13 +120,14 @@ async function replaceLabel(client: TaskClient, text: string): Promise<string> {
 async function refusePiece(client: TaskClient, text: string): Promise<void> {
   const piece = (await findSerials(client, text)).items.find((it) => it.position !== undefined);
   if (piece === undefined) return;
-  if (piece.status !== "IN_STOCK")
+  if (piece.status !== "IN_STOCK") {
     throw new InputError(
       `${text} is not in your available stock`,
       "Look it up to see where it is.",
       "NOT_FOUND",
       { fix: suggest("production.serial.show", text) },
     );
+  }
   throw new InputError(
     `${text} is recorded only with its batch`,
     "Give it a record of its own first. Its label stays valid.",
@@ -141,13 +142,14 @@ export async function resolveUnit(
   text: string,
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
-  if (maker === undefined)
+  if (maker === undefined) {
     return await resolve(client, namedUnits, await replaceLabel(client, text), preference).catch(
       async (error: unknown) => {
         if (error instanceof InputError && error.code === "NOT_FOUND") await refusePiece(client, text);
         return needsFullId("unit")(error);
       },
     );
+  }
   const label = idFromText("unit", text);
   if (!isRejection(label)) {
     const record = await client.get(namedUnits, label);
@@ -210,8 +212,9 @@ export function resolveSeal(client: TaskClient, text: string): Promise<Found<"se
 /** The caller's delivery to an outside customer, by the number of its delivery note. */
 export async function findOutsideDelivery(client: TaskClient, reference: string) {
   const company = await client.me().catch(() => undefined);
-  if (company === undefined || reference === "" || utf8Length(reference) > DELIVERY_REFERENCE_BYTES_MAX)
+  if (company === undefined || reference === "" || utf8Length(reference) > DELIVERY_REFERENCE_BYTES_MAX) {
     return undefined;
+  }
   const index = await client.get(deliveryIndexes, { company, reference }).catch(ignoreDenial);
   return index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
 }

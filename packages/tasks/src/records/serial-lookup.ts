@@ -22,7 +22,8 @@ async function search(client: TaskClient, serial: string, pagesMax: number) {
   // A caller without a registered key has no goods.
   const owner = await client.me().catch(() => undefined);
   const items = new Map<string, SerialItem>();
-  let [isComplete, hasMore] = [true, serial !== "" && utf8Length(serial) <= SERIAL_BYTES_MAX];
+  let isComplete = true;
+  let hasMore = serial !== "" && utf8Length(serial) <= SERIAL_BYTES_MAX;
   let after: string | undefined;
   for (let pages = 0; owner !== undefined && hasMore && pages < pagesMax; pages++) {
     const query = { owner, serial, after, signal: client.signal };
@@ -52,7 +53,8 @@ export async function findSerials(
     digitalLinkIn(text) ||
     normalizeGtin(/^(\d+)\//.exec(text)?.[1] ?? "");
   if (isLabel) return { items: [], isComplete: true };
-  const [whole, slash] = [await search(client, text, pagesMax), text.indexOf("/")];
+  const whole = await search(client, text, pagesMax);
+  const slash = text.indexOf("/");
   if (whole.items.length > 0 || slash < 1) return whole;
   const found = await search(client, text.slice(slash + 1), pagesMax);
   const items: SerialItem[] = [];
@@ -68,10 +70,8 @@ async function onlySerial(client: TaskClient, items: readonly SerialItem[]) {
   if (items.length <= 1) return items[0];
   const choices: { readonly item: SerialItem; readonly line: string }[] = [];
   for (const item of items) {
-    const [part, maker] = [
-      await versionTitle(client, item.version),
-      await participantName(client, item.maker),
-    ];
+    const part = await versionTitle(client, item.version);
+    const maker = await participantName(client, item.maker);
     const batch = item.batchNumber ? `, batch ${item.batchNumber}` : "";
     choices.push({ item, line: `${serialReference(item)}  ${part}${batch}, made by ${maker}` });
   }
@@ -102,7 +102,8 @@ export async function findPiece(client: TaskClient, text: string) {
   const item = items.some((it) => it.position !== undefined) ? await onlySerial(client, items) : undefined;
   const token = parseToken(item?.label ?? "");
   if (item === undefined || token === undefined) return undefined;
-  const [{ serial }, { siblings }] = [item, await client.api.piece(token)];
+  const { serial } = item;
+  const { siblings } = await client.api.piece(token);
   const root = (await client.get(batches, token.batch))?.root;
   const slice = { first: token.position, pieces: [{ secret: token.secret, serial }], siblings };
   const isAsked = `/${text}`.toLowerCase().endsWith(`/${serial}`.toLowerCase());

@@ -37,8 +37,9 @@ export interface ServerRequest<T> {
 
 /** The usual messages and advice of these errors are about a node. */
 function toServerError(url: string, cause: unknown): unknown {
-  if (cause instanceof ApiError)
+  if (cause instanceof ApiError) {
     return new InputError(`the server at ${url} refused the request`, cause.message, cause.code, { cause });
+  }
   if (!(cause instanceof ClientError) || cause.code === "ABORTED") return cause;
   const message = `the server at ${url} gave no valid response (${cause.code})`;
   return new InputError(message, "Try again later.", "SERVER_UNAVAILABLE", { cause });

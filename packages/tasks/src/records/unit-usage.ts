@@ -21,8 +21,9 @@ export async function readUnitUsage(
   id: Id<"unit">,
 ): Promise<Usage & { readonly unit: PublicUnit }> {
   const unit = await client.get(publicUnits, id);
-  if (unit === undefined)
+  if (unit === undefined) {
     throw new InputError(`unit ${shortId("unit", id)} does not exist`, "Check the id.", "NOT_FOUND");
+  }
   return { unit, ...(await readUsage((space, key) => client.get(space, key), id, unit.version)) };
 }
 
@@ -48,18 +49,20 @@ export async function confirmRemoval(
         meterStateOf(chain, meter).unmetered + gap >= limit
       );
     });
-    if (becomesUnknown)
+    if (becomesUnknown) {
       lines.push({
         label: unit.serial,
         value: `no reading for ${durationInWords(Duration.of(BigInt(gap) * SECOND))}`,
       });
+    }
   }
   const notes = [
     "A part whose usage is unknown cannot be installed again until a certifier certifies its totals.",
     "To avoid this, submit a new reading of the assembly first.",
   ];
-  if (lines.length > 0)
+  if (lines.length > 0) {
     await client.confirm({ title: "The usage of these parts will be unknown", lines, notes });
+  }
 }
 
 /** The unit's serial number, or its short id if the unit is not public. */

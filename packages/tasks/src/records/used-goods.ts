@@ -116,8 +116,9 @@ export async function expiryLines(
   const lines: string[] = [];
   for (const goods of used) {
     const bestBefore = records[goods.kind].next().value?.bestBefore;
-    if (bestBefore !== undefined && bestBefore <= client.now())
+    if (bestBefore !== undefined && bestBefore <= client.now()) {
       lines.push(printable(`Expired on ${formatDate(bestBefore)}: ${await nameOf(client, goods)}.`));
+    }
   }
   return lines;
 }
@@ -153,13 +154,15 @@ async function markLines(client: TaskClient, used: readonly UsedGoods[]) {
     const isHidden = warned.has(textOf(goods)) && found.every((it) => it.kind === "failureResolved");
     if (found.length === 0 && !isHidden) continue;
     const name = await nameOf(client, goods);
-    for (const it of found)
+    for (const it of found) {
       lines.push({ text: `${name}. ${describeWarning(it)}`, isResolved: it.kind === "failureResolved" });
-    if (isHidden)
+    }
+    if (isHidden) {
       lines.push({
         text: `${name}. The ledger has a warning, but the node reports no reason.`,
         isResolved: false,
       });
+    }
   }
   return lines;
 }
@@ -175,7 +178,8 @@ export async function readGoodsWarnings(
   client: TaskClient,
   used: readonly UsedGoods[],
 ): Promise<GoodsWarnings> {
-  const [marks, expired] = [await markLines(client, used), await expiryLines(client, used)];
+  const marks = await markLines(client, used);
+  const expired = await expiryLines(client, used);
   return {
     warnings: [...new Set([...marks.map((it) => printable(it.text)), ...expired])],
     needsAcknowledgement: expired.length > 0 || marks.some((it) => !it.isResolved),
@@ -195,8 +199,9 @@ export function requireAcknowledged(client: TaskClient, found: GoodsWarnings, is
 async function warningsOfStep(client: TaskClient, ops: readonly Op[]): Promise<GoodsWarnings> {
   const used: UsedGoods[] = [];
   // RC-14: the output of a job uses the lots that were checked when it was opened, and the ledger checks them again.
-  for (const op of withRequested(ops))
+  for (const op of withRequested(ops)) {
     if (op.kind !== "job.produce") used.push(...(await usedGoods(client, op)));
+  }
   return await readGoodsWarnings(client, used);
 }
 

@@ -166,7 +166,8 @@ export const ruleOnCore = task({
   inbox: ["core.rule"],
   execute: (client, input, run) =>
     submitWithDocument(client, run, reasonDocument(input), async (digest) => {
-      const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
+      const deposit = input.deposit;
+      const upheld = input.decision === "uphold";
       const { buyer, seller, amount, currency } = await client.require(coreDeposits, input.deposit);
       const label = `${await participantName(client, upheld ? seller : buyer)} receives`;
       const lines = [{ label, value: await client.money(amount, currency) }];

@@ -81,7 +81,7 @@ async function warrantyTermsOf(
     (await client.get(servicePlans, version))?.warranty ?? (await client.parameter("defaultWarranty"));
   const { min, max } = warrantyTermRange(work, full);
   const term = chosen ?? { remanufactured: min, reconditioned: max, repaired: Duration.of(max / 2n) }[work];
-  if (term < min || term > max)
+  if (term < min || term > max) {
     throw new InputError(
       `a ${work} unit of this design cannot have a warranty of ${durationInWords(term)}`,
       term < min
@@ -89,6 +89,7 @@ async function warrantyTermsOf(
         : `Give a warranty of ${durationToText(max)} or less.`,
       "WARRANTY_TERM",
     );
+  }
   const fee = arbiterFee ?? {
     currency: (await client.require(designVersions, version)).currency,
     amount: Amount.of(await client.parameter("arbiterFeeMin")),
@@ -114,7 +115,8 @@ async function warrantyLines(client: TaskClient, terms: WarrantyTerms): Promise<
 
 /** The caller's licence for the version that has quota left and the lowest royalty. */
 async function chooseLicence(client: TaskClient, version: Id<"vers">) {
-  const [me, now] = [await client.me(), client.now()];
+  const me = await client.me();
+  const now = client.now();
   const fits = (it: Licence) =>
     it.remanufacture !== undefined && equalBytes(it.version, version) && isUsableLicence(it, me, now);
   const held = (await findRelated(client, licences, idToText("acct", me), fits)).flatMap(
@@ -126,13 +128,14 @@ async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   const grant = suggest("design.licence.grant-remanufacture", idToText("vers", version));
   const fix = { ...grant, by: "The design's owner" };
   const [renewal] = held.map((it) => addNanos(it.periodStart, it.period)).sort((a, b) => Number(a - b));
-  if (renewal === undefined)
+  if (renewal === undefined) {
     throw new InputError(
       "you have no licence to remanufacture this design",
       "Its owner can grant one.",
       "LICENCE_MISMATCH",
       { fix },
     );
+  }
   throw new InputError(
     "your remanufacturing quota for this period is used up",
     `It renews at ${timeToText(renewal)}. The design's owner can also grant another licence.`,
@@ -168,13 +171,14 @@ export const remanufactureUnit = task({
       const { characteristics } = await client.require(designVersions, unit.version);
       const results = compareWithTolerances(characteristics, input.measurements ?? []);
       const failed = results.find((it) => !it.isWithin);
-      if (failed !== undefined)
+      if (failed !== undefined) {
         throw new InputError(
           `${failed.code} is ${formatMeasurement(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
           "Rework the unit and measure it again, or label it as reconditioned.",
           "OUT_OF_SPECIFICATION",
           { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
         );
+      }
       const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
         chooseLicence(client, unit.version),
         chooseInstrument(client, input.instrument),
@@ -282,8 +286,9 @@ export const recycleUnit = task({
       const yields = (input.yields ?? []).map(({ name, measurement }) => {
         const share = shares.find((it) => it.class === name);
         const quantity = share && quantityIn(measurement, share.in);
-        if (share !== undefined && quantity !== undefined && quantity <= share.quantity)
+        if (share !== undefined && quantity !== undefined && quantity <= share.quantity) {
           return { ...share, quantity };
+        }
         const advice =
           limits === ""
             ? "It has no recorded material, so it yields nothing."

@@ -27,8 +27,9 @@ export const REWARD_ACTIVITY_NAMES: Readonly<Record<RewardActivity, string>> = {
 /** For example "Repair of HUB-1". */
 export async function describeWork(client: TaskClient, work: RewardWork): Promise<string> {
   const activity = REWARD_ACTIVITY_NAMES[work.kind];
-  if (work.kind !== "kit")
+  if (work.kind !== "kit") {
     return `${activity} of ${(await client.get(publicUnits, work.id))?.serial ?? idToText("unit", work.id)}`;
+  }
   const { version, machineModel } = await client.require(kits, work.id);
   return `${activity} for ${await quotedTitle(client, version)} on ${machineModel}`;
 }
@@ -85,8 +86,9 @@ export async function readRewardPage(
     findRelated(client, rewardClaims, idToText("rwrd", id), (it) => equalBytes(it.reward, id)),
   ]);
   const claims: DescribedClaim[] = [];
-  for (const it of found)
+  for (const it of found) {
     claims.push({ ...it, currency: record.currency, work: await describeWork(client, it.record.work) });
+  }
   claims.sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
   return { rateLines, termNotes, claims };
 }

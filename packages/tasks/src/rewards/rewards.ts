@@ -37,28 +37,33 @@ function rateField(activity: RewardActivity, each: string) {
 function checkTerms({ rates, cap, budget, attestors, regions }: FieldsOf<"reward.open">): void {
   const invalid = (message: string, advice: string) =>
     new InputError(message, advice, "REWARD_TERMS_INVALID");
-  if (rates.length === 0)
+  if (rates.length === 0) {
     throw invalid("the programme rewards nothing", "Give a rate for at least one activity.");
-  if (attestors.length === 0)
+  }
+  if (attestors.length === 0) {
     throw invalid("the programme has no attestor", "Name a participant that checks the claims.");
-  if (rates.some(({ amount }) => amount === 0 || amount > cap))
+  }
+  if (rates.some(({ amount }) => amount === 0 || amount > cap)) {
     throw invalid(
       "a rate is zero or above the cap",
       "Lower the rate, or raise the cap for each legal entity.",
     );
+  }
   if (cap > budget) throw invalid("the cap is above the budget", "Lower the cap, or raise the budget.");
-  if (rates.some((it) => it.activity === "production") !== regions.length > 0)
+  if (rates.some((it) => it.activity === "production") !== regions.length > 0) {
     throw invalid(
       "a rate for local production and regions must be given together",
       "Name the regions that count as local, such as DE-BY, or leave out both.",
     );
+  }
   // Unlike a search, a programme does not expand EU to its member states.
   const unmatched = regions.find((it) => !REGION_CODE.test(it) || it === "EU");
-  if (unmatched !== undefined)
+  if (unmatched !== undefined) {
     throw invalid(
       `the region ${JSON.stringify(unmatched)} is not the code of a country or subdivision`,
       "Write each region as machines register it, such as DE for Germany or DE-BY for Bavaria.",
     );
+  }
 }
 
 export const createReward = task({
@@ -160,7 +165,8 @@ const ACTIVITY = field.choice("Kind of work", undefined, REWARD_ACTIVITIES).posi
 /** `text` names a unit by serial number or id, or one of the caller's kits by design title or id. */
 async function parseSubject(text: string, context: FieldContext): Promise<RewardWork["id"]> {
   const { client } = context;
-  const [me, kind] = [await client.me(), await context.valueOf(ACTIVITY)];
+  const me = await client.me();
+  const kind = await context.valueOf(ACTIVITY);
   if (kind === "kit") {
     const where = (it: Kit) => equalBytes(it.author, me);
     return await lookUpId(
@@ -215,14 +221,16 @@ async function serviceFor(client: TaskClient, { openedAt }: Reward, work: Reward
 }
 
 async function requireIndependentOfAttestors(client: TaskClient, { attestors }: Reward): Promise<void> {
-  const [me, now] = [await client.me(), client.now()];
+  const me = await client.me();
+  const now = client.now();
   const related = await withProvenState(
     client,
     (state) => attestors.find((it) => !isIndependent(state, me, it, now)),
     { isDenialAbsent: true },
   );
   if (related === undefined) return;
-  const [claimant, attestor] = [await participantName(client, me), await participantName(client, related)];
+  const claimant = await participantName(client, me);
+  const attestor = await participantName(client, related);
   throw new InputError(
     equalBytes(me, related)
       ? `${claimant} is an attestor of this programme, and so cannot claim from it`
@@ -270,7 +278,7 @@ export const claimRewards = task({
       );
       await requireIndependentOfAttestors(client, reward);
       const lines: SummaryLine[] = [];
-      for (const work of works)
+      for (const work of works) {
         lines.push(
           await moneyLine(
             client,
@@ -279,6 +287,7 @@ export const claimRewards = task({
             reward.currency,
           ),
         );
+      }
       const notes = ["You are paid when an attestor approves the claim. A rejection is final."];
       await client.confirm({ title: `Claim from ${JSON.stringify(reward.name)}`, lines, notes });
       return await Promise.all(

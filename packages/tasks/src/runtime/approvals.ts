@@ -127,8 +127,9 @@ async function outcomeOf(
 ): Promise<StepReceipt> {
   const id = requested.event("approval.requested").approval;
   const request = await client.require(approvalRequests, id);
-  if (request.status === "APPROVED" && request.decision !== undefined)
+  if (request.status === "APPROVED" && request.decision !== undefined) {
     return await StepReceipt.read(client.api, client.light, toTxid(request.decision.txid));
+  }
   throw notApproved(client, step, id, request);
 }
 
@@ -139,7 +140,7 @@ function notApproved(
   { status, until }: ApprovalRequest,
 ): InputError {
   const name = `the request ${shortId("aprq", id)}`;
-  if (status === "PENDING" && client.now() <= until)
+  if (status === "PENDING" && client.now() <= until) {
     return new InputError(
       `${name} waits for an approver`,
       `It takes effect when it is approved.${isOnly ? "" : " Then start again with the same details, to finish the remaining steps."}`,
@@ -148,6 +149,7 @@ function notApproved(
         fix: { task: "participant.approval.approve", record: idToText("aprq", id), by: "An approver" },
       },
     );
+  }
   const outcome = status === "REJECTED" ? "was rejected" : "has expired";
   return new InputError(`${name} ${outcome}`, "Start again to make a new request.", APPROVAL_ENDED);
 }

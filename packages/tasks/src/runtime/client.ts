@@ -417,8 +417,9 @@ export class TaskClient {
   async getMany<K, V>(space: Keyspace<K, V>, wanted: readonly K[]): Promise<readonly (V | undefined)[]> {
     const values: (V | undefined)[] = [];
     for (const batch of batchesOf(wanted, EXCERPT_ENTRIES_MAX)) {
-      if (values.length > 0)
+      if (values.length > 0) {
         this.progress({ message: "Reading the ledger", done: values.length, total: wanted.length });
+      }
       const storeKeys = batch.map((it) => checkedKey(space, it));
       const entries = await this.readFresh(() => readProvenEntries(this, storeKeys));
       values.push(...entries.map(({ value }) => value && this.light.decode(space, value)));
@@ -518,8 +519,9 @@ export class TaskClient {
 
   /** Call it before an effect that is not a step, such as writing a file. */
   stopDryRunBefore(action: string): void {
-    if (this.options.dryRun === true)
+    if (this.options.dryRun === true) {
       throw new DryRunStop([], { kind: "unknown", reason: `the next step is to ${action}` });
+    }
   }
 
   /**
@@ -605,8 +607,9 @@ export class TaskClient {
     const run = new Run(id, this.store, (step) =>
       this.options.for === undefined ? submit(step) : submitForCompany(this, step, submit),
     );
-    if (idempotencyKey !== undefined)
+    if (idempotencyKey !== undefined) {
       await this.checkKeyUse(idempotencyKey, run, await this.requestId(name, input));
+    }
     try {
       const result = await body(run);
       if (idempotencyKey === undefined) await run.removeFinished();
@@ -647,12 +650,13 @@ export class TaskClient {
 
   private async checkKeyUse(key: string, run: Run, request: string): Promise<void> {
     // The same request without the key may be pending. It is not adopted, because the key may stand for a second one.
-    if (await this.hasEffects(request))
+    if (await this.hasEffects(request)) {
       throw new InputError(
         "the same request was started without an idempotency key, and has not finished",
         "Repeat it without the key to learn its outcome. Nothing new was signed.",
         "OUTCOME_PENDING",
       );
+    }
     if (!(await run.bindTo(request))) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
   }
 
@@ -660,8 +664,9 @@ export class TaskClient {
     const { chainId, signal, submitter } = this;
     const { for: actor, timeoutMs, review } = this.options;
     const { outbox, key, signer } = step;
-    if (this.options.dryRun === true && (await outbox.get(key)) !== undefined)
+    if (this.options.dryRun === true && (await outbox.get(key)) !== undefined) {
       throw new DryRunStop([], ALREADY_SIGNED);
+    }
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
       const { ops, finish } = await this.prepareStep(step);
@@ -712,13 +717,15 @@ export class TaskClient {
       return await this.submitStep({ ...step, cost }, refusal, retries + 1);
     }
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
-    if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
+    if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome)) {
       return await this.submitStep(step, outcome.code);
-    if (outcome.kind !== "ok")
+    }
+    if (outcome.kind !== "ok") {
       throw await explainRefusal(
         this,
         new TransactionError(outcome, await failureDetails(this.api, outcome)),
       );
+    }
     this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
     // Waits until the node that serves reads has the block.
     await this.get(parameters, PARAMETERS.window.number);
@@ -734,8 +741,9 @@ export class TaskClient {
       const { ops } = await this.questions.during(() => buildStep(build), checkGoods);
       throw await DryRunStop.after(this, ops, await this.preview(ops, signer, step.isLast));
     }
-    if (this.options.preview === false || skipsPreview)
+    if (this.options.preview === false || skipsPreview) {
       return await this.questions.during(() => buildStep(build), checkGoods);
+    }
     return await this.questions.after(async () => {
       const built = await buildStep(build);
       await this.requireNotRefused(built.ops, async () => (await outbox.get(key)) !== undefined, signer);
@@ -767,8 +775,9 @@ export class TaskClient {
     const isMissing = result.kind === "refused" && result.refusal.code === "NOT_FOUND";
     if (isMissing && ops.some((it) => registry.operation(it.kind).isRevocation)) return;
     // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
-    if (result.kind === "refused" && !(await isSigned()))
+    if (result.kind === "refused" && !(await isSigned())) {
       throw await explainRefusal(this, previewError(ops, result.refusal));
+    }
   }
 
   private requireKey(): AsyncSigner | LockedKey {
@@ -780,7 +789,8 @@ export class TaskClient {
 /** A task can look up the user's text before an operation's schema has checked its length. */
 function checkedKey<K, V>(space: Keyspace<K, V>, key: K): Uint8Array {
   const checked = validate(space.key, key);
-  if (isRejection(checked) && checked.code === "CODEC_LENGTH")
+  if (isRejection(checked) && checked.code === "CODEC_LENGTH") {
     throw new InputError("a code or name is empty or too long", "Use a short one.");
+  }
   return storeKey(space, key);
 }

@@ -38,7 +38,8 @@ export function dryRunStore(store: RunStore): RunStore {
   const changes = memoryStore();
   return {
     open(name) {
-      const [stored, changed] = [store.open(name), changes.open(name)];
+      const stored = store.open(name);
+      const changed = changes.open(name);
       return {
         get: async (key) => (await changed.get(key)) ?? (await stored.get(key)),
         entries: async () => [...new Map([...(await stored.entries()), ...(await changed.entries())])],

@@ -79,9 +79,7 @@ export interface RowEditor {
 
 /** How a form asks for a value. It has more controls than a command, which takes the others as text. */
 export type Editor =
-  | Control
-  | RowEditor
-  | { readonly kind: "quantity" | "measurement" | "percent" | "date" | "time" };
+  Control | RowEditor | { readonly kind: "quantity" | "measurement" | "percent" | "date" | "time" };
 
 /** A function chooses by the texts of the form's other fields. */
 type EditorChoice = Editor | ((textOf: (field: string) => string) => Editor | undefined);
@@ -225,11 +223,12 @@ export class Field<V, IsRequired extends boolean = true> {
         control: kind.control,
         argument: kind.argument,
         async parse(entries, context) {
-          if (entries.length > itemsMax)
+          if (entries.length > itemsMax) {
             throw new InputError(
               `"${options.label}" has ${entries.length} values`,
               `Give at most ${itemsMax}.`,
             );
+          }
           return await each(entries, (it) => kind.parse([it], context));
         },
         display: async (values, context) =>
@@ -280,10 +279,11 @@ export function refuseFields<F extends Fields>(
   advice = "Leave it out.",
 ): void {
   const given = names.find((it) => values[it] !== undefined);
-  if (given !== undefined)
+  if (given !== undefined) {
     throw new InputError(
       `"${fields[given]?.options.label}" does not apply to ${subject}`,
       advice,
       "NOT_APPLICABLE",
     );
+  }
 }

@@ -94,11 +94,12 @@ export async function previewByReading(
     const batch = distinctIds([...needed, ...(wasDenied ? guesses.filter(isOpenToAll) : guesses)]);
     const proven = await read(batch.slice(0, EXCERPT_ENTRIES_MAX));
     if (proven === undefined) {
-      if (wasDenied || batch.length === needed.length)
+      if (wasDenied || batch.length === needed.length) {
         return {
           result: { kind: "unknown", reason: "the rules need a record that you may not read" },
           used: [],
         };
+      }
       wasDenied = true;
       continue;
     }

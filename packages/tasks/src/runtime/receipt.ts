@@ -27,8 +27,9 @@ export async function provenEvents(
   return receipt.events.flatMap((digest, at) => {
     const item = page?.events[at];
     if (item?.kind === "withheld") return [];
-    if (item === undefined || !equalBytes(digestOfEvent(light, item), digest))
+    if (item === undefined || !equalBytes(digestOfEvent(light, item), digest)) {
       throw light.unproven("an event does not match the transaction's receipt");
+    }
     return valueOfEvent(item) ?? [];
   });
 }

@@ -66,8 +66,9 @@ export async function explainRefusal(client: TaskClient, error: TransactionError
 /** The refusal matters more than a read that fails while it is explained. */
 export function unlessUnreadable<T>(read: Promise<T>): Promise<T | undefined> {
   return read.catch((error: unknown) => {
-    if (error instanceof ApiError || error instanceof ClientError || error instanceof InputError)
+    if (error instanceof ApiError || error instanceof ClientError || error instanceof InputError) {
       return undefined;
+    }
     throw error;
   });
 }
@@ -80,11 +81,15 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
   const readable: Record<string, string> = {};
   for (const [name, value] of Object.entries(rest)) {
     const account = idFromText("acct", value);
-    if (!isRejection(account)) readable[name] = await nameOf(client, account);
-    else if (currency !== undefined && MONEY_DETAILS.includes(name) && /^\d{1,15}$/.test(value))
+    if (!isRejection(account)) {
+      readable[name] = await nameOf(client, account);
+    } else if (currency !== undefined && MONEY_DETAILS.includes(name) && /^\d{1,15}$/.test(value)) {
       readable[name] = await client.money(Number(value), currency);
-    else if (TIME.test(value)) readable[name] = formatDeadline(Nanos.of(BigInt(value)));
-    else readable[name] = isRejection(fromBech32m(value)) ? value : shortIdText(value);
+    } else if (TIME.test(value)) {
+      readable[name] = formatDeadline(Nanos.of(BigInt(value)));
+    } else {
+      readable[name] = isRejection(fromBech32m(value)) ? value : shortIdText(value);
+    }
   }
   return readable;
 }
@@ -181,8 +186,9 @@ async function storageRaise(
   const raised = await client.get(raisedLimits, account);
   const current = Math.max(await client.parameter(name), raised?.[name] ?? 0);
   const limits = { ...raised, [name]: Math.min(RAISE_FACTOR * current, STORAGE_LIMIT_MIB_MAX) };
-  if ((await client.get(participants, account))?.status === "VERIFIED")
+  if ((await client.get(participants, account))?.status === "VERIFIED") {
     return { task: "governance.request-limits", values: { [name]: `${limits[name]}` } };
+  }
   const values = Object.fromEntries(Object.entries(limits).map(([field, value]) => [field, `${value}`]));
   return {
     task: "governance.proposal.create.set-limits",
@@ -193,8 +199,9 @@ async function storageRaise(
 
 function missingRole(participant: string, role: string): Explanation {
   const reason = `${participant} does not have the role ${role}`;
-  if (![...TRADING_ROLES].some((it) => it === role))
+  if (![...TRADING_ROLES].some((it) => it === role)) {
     return { reason, advice: "Use another key. Only a governance proposal can grant this role." };
+  }
   const fix = { task: "participant.grant-role", values: { participant, roles: role }, by: "A registrar" };
   return { reason, advice: "Use another key, or ask a registrar for the role.", fix };
 }

@@ -43,7 +43,8 @@ export async function withSavedNames<T>(
   request: Request,
   use: (input: TaskInput) => Promise<T>,
 ): Promise<T> {
-  const [{ store, options }, texts] = [client, textsOf(request.entries)];
+  const { store, options } = client;
+  const texts = textsOf(request.entries);
   const name = storageName([NAMES_KEY, await client.runId(request.task, texts), texts]);
   const outbox = store.open(name);
   const stored = await outbox.get(NAMES_KEY);
@@ -54,8 +55,9 @@ export async function withSavedNames<T>(
   if (resumed === undefined) {
     const bytes = new TextEncoder().encode(JSON.stringify([...input.names]));
     // A concurrent command with the same words has saved its names, and this one must use them too.
-    if (!(await outbox.replace(NAMES_KEY, stored, { fingerprint: NAMES_KEY, bytes })))
+    if (!(await outbox.replace(NAMES_KEY, stored, { fingerprint: NAMES_KEY, bytes }))) {
       return await withSavedNames(client, request, use);
+    }
   }
   const saved = await outbox.entries();
   // After a failure the names stay, because a concurrent call may need them. They apply only to an unfinished run.

@@ -89,8 +89,9 @@ export function recordFieldOf(
     const { control } = kind;
     // A field in a section is a detail, such as the machine of a job.
     if (id === undefined && options.section !== undefined) continue;
-    if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true))
+    if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true)) {
       return { name, control };
+    }
   }
   return undefined;
 }
@@ -143,16 +144,18 @@ export async function runTask<T>(
     });
   } catch (error) {
     // Tasks add up their summaries with the ledger's arithmetic, before any preview.
-    if (error instanceof Refusal && error.code === "OVERFLOW")
+    if (error instanceof Refusal && error.code === "OVERFLOW") {
       throw inputErrorFrom(
         error,
         "the total is too large for the ledger",
         "Use a smaller amount or quantity.",
         error.code,
       );
+    }
     const failure = error instanceof DryRunStop ? error.refusal : error;
-    if (failure instanceof TransactionError && failure.code === "WRONG_STATUS")
+    if (failure instanceof TransactionError && failure.code === "WRONG_STATUS") {
       failure.advice = (await unlessUnreadable(statusAdvice(client, declaration, values))) ?? failure.advice;
+    }
     if (failure instanceof InputError || failure instanceof TransactionError) {
       const declared = declaration.fixes?.[failure.code];
       const named = typeof declared === "string" ? { task: declared } : declared;

@@ -207,8 +207,9 @@ export async function signReadingNow(
 ): Promise<SignedReading> {
   const { key } = await requireDevice(client, unit);
   const signer = await client.options.localKey?.(key);
-  if (signer !== undefined)
+  if (signer !== undefined) {
     return await signReading(client.chainId, signer, { unit, at: client.now(), values });
+  }
   throw new InputError(
     `the device key of ${await unitSerial(client, unit)} is not in your key store`,
     "Sign the reading on the device, and relay it.",

@@ -61,8 +61,9 @@ import {
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
   const [range] = text.includes("..") ? parseTolerances(text) : [];
-  if (range === undefined || "micrometres" in range)
+  if (range === undefined || "micrometres" in range) {
     throw new InputError(`invalid condition ${JSON.stringify(text)}`, "Write it as temperature=2C..8C.");
+  }
   return { measured: range.code, in: range.unit, min: range.lower, max: range.upper };
 }
 
@@ -92,9 +93,11 @@ export async function describePlan(client: TaskClient, plan: ServicePlan): Promi
 /** Parses `hours=1/1h`. */
 function parseRate(text: string): Pick<PlannedMeter, "meter" | "maxRate"> {
   const [, name, digits, period = ""] = /^([^=]+)=(\d+)\/(.+)$/.exec(text) ?? [];
-  const [amount, per] = [Number(digits), durationFromText(period)];
-  if (name !== undefined && amount >= 1 && amount <= METER_TOTAL_MAX && per !== undefined && per > 0n)
+  const amount = Number(digits);
+  const per = durationFromText(period);
+  if (name !== undefined && amount >= 1 && amount <= METER_TOTAL_MAX && per !== undefined && per > 0n) {
     return { meter: parseMeter(name), maxRate: { amount, per } };
+  }
   throw new InputError(
     `invalid maximum rate ${JSON.stringify(text)}`,
     "Write it as hours=1/1h or kilometres=250/1h.",
@@ -285,8 +288,9 @@ async function findWorkshopCertificate(client: TaskClient, standard: Id<"stnd">)
 /** Parses `rotor=IMPELLER-2`. */
 async function parseInstallation(text: string, context: FieldContext): Promise<Service["installed"][number]> {
   const [, slot, part] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-  if (slot !== undefined && part !== undefined)
+  if (slot !== undefined && part !== undefined) {
     return { unit: await unitField().kind.parse([part], context), slot };
+  }
   throw new InputError(`invalid part to install ${JSON.stringify(text)}`, "Write it as SLOT=PART.");
 }
 
@@ -417,8 +421,9 @@ export async function readServiceHistory(
   const events = known.filter((it) => isInPeriod(period, it.time)).toReversed();
   const items: Found<"srvc", Omit<Service, "previous">>[] = [];
   // U-25: only the record, which is for the parties, lists the hidden parts.
-  for (const { service: id, time: at, ...event } of events.slice(0, limit))
+  for (const { service: id, time: at, ...event } of events.slice(0, limit)) {
     items.push({ id, record: (await client.get(services, id).catch(ignoreDenial)) ?? { ...event, at } });
+  }
   const all = thread.items.filter((it) => isEventName(it.kind, "service.recorded"));
   return { items, isComplete: items.length === events.length && known.length === all.length };
 }

@@ -34,9 +34,11 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   } catch (error) {
     if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
     // An arbiter or a former holder cannot look the unit up, but its cases have the unit's id.
-    for (const it of mine)
-      for (const unit of unitsOf(it.record))
+    for (const it of mine) {
+      for (const unit of unitsOf(it.record)) {
         if (unit && (await client.get(publicUnits, unit))?.serial === text) related.add(it);
+      }
+    }
   }
   const all: Found<Kind, V>[] = [];
   for (const it of related) if (await fits(it.record, it.id)) all.push(it);

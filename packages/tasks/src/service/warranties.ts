@@ -92,18 +92,20 @@ export const createWarrantyClaim = task({
     const { receipt, file } = await submitWithDocument(client, run, noteDocument(input), async (digest) => {
       const inForce = await claimableWarranties(client, unit);
       const warranty = inForce.find((it) => it.number === (input.warranty ?? it.number));
-      if (warranty === undefined)
+      if (warranty === undefined) {
         throw new InputError(
           `the unit has no ${input.warranty === undefined ? "warranty" : `warranty ${input.warranty}`} in force that another participant owes`,
           "Check the unit's warranties.",
           "NO_WARRANTY",
           { fix: suggest("unit.show", idToText("unit", unit)) },
         );
+      }
       const open = await client.get(openWarrantyClaims, { unit, claimant: await client.me() });
-      if (open !== undefined)
+      if (open !== undefined) {
         throw new InputError("you already have an open claim for this unit", "", "DUPLICATE", {
           fix: showClaim(open),
         });
+      }
       const { number, warrantor, arbiter } = warranty;
       return {
         readers: arbiter ? [warrantor, arbiter] : [warrantor],
@@ -144,9 +146,12 @@ export const answerWarrantyClaim = task({
   },
   inbox: ["warranty.answer"],
   execute(client, input, run) {
-    const [claim, remedy, refund] = [input.claim, REMEDIES[input.answer], input.amount];
-    if (remedy === "refund" && !refund?.amount)
+    const claim = input.claim;
+    const remedy = REMEDIES[input.answer];
+    const refund = input.amount;
+    if (remedy === "refund" && !refund?.amount) {
       throw new InputError("the refund has no amount", "Give a positive amount.");
+    }
     const document =
       remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
     return submitWithDocument(client, run, document, async (digest) => {
@@ -235,7 +240,8 @@ export const ruleOnWarrantyClaim = task({
   inbox: ["warranty.rule"],
   execute: (client, input, run) =>
     submitWithDocument(client, run, reasonDocument(input), async (digest) => {
-      const [claim, upheld] = [input.claim, input.decision === "uphold"];
+      const claim = input.claim;
+      const upheld = input.decision === "uphold";
       const { claimant, warrantor, fee } = await client.require(warrantyClaims, input.claim);
       const loser = await participantName(client, upheld ? warrantor : claimant);
       const notes = [

@@ -166,16 +166,18 @@ async function chooseQuote(client: TaskClient, input: BuyInput, { part }: Goods)
   const { card, maker, maxDueNow, revision } = input;
   const me = await client.me();
   const where = (it: RateCard) => equalBytes(it.maker, maker ?? it.maker) && !equalBytes(it.maker, me);
-  if (card !== undefined && maker !== undefined)
+  if (card !== undefined && maker !== undefined) {
     throw new InputError("both a maker and a rate card are given", "Leave out one of them.");
+  }
   const market = await (card === undefined ? Market.load(client, where) : Market.ofCard(client, card));
   const [best] = await market.quotes(part, input, 1);
   if (best === undefined) {
     const name = maker === undefined ? card && "this maker" : await participantName(client, maker);
     throw noQuoteError(market.obstacle(part, input), input, name);
   }
-  if (best.dueNow <= (maxDueNow ?? best.dueNow) && best.card.revision === (revision ?? best.card.revision))
+  if (best.dueNow <= (maxDueNow ?? best.dueNow) && best.card.revision === (revision ?? best.card.revision)) {
     return best;
+  }
   throw new InputError(
     `the price or the terms have changed: the order now needs ${await client.money(best.dueNow, best.currency)}`,
     "Nothing was paid. Check the new price, and order again.",

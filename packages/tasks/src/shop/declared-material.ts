@@ -43,8 +43,9 @@ export async function lotsForPurchase(
 }
 
 async function chooseLot(client: TaskClient, order: PurchaseOrder, { lot, withoutLot }: Material) {
-  if (lot !== undefined && withoutLot)
+  if (lot !== undefined && withoutLot) {
     throw new InputError("the request both names a lot and asks for none", "Give only one of them.");
+  }
   if (lot !== undefined || withoutLot) return lot;
   const stock = await lotsForPurchase(client, order);
   const plural = `lots of ${order.purchase.material}`;
@@ -84,8 +85,9 @@ export async function declaredMaterial(
   count: number,
 ) {
   const lot = await chooseLot(client, order.record, input);
-  if (lot === undefined)
+  if (lot === undefined) {
     return { consumed: [], text: "No lot, so a recall of the material cannot reach the buyer" };
+  }
   const record = await client.require(lots, lot);
   const quantity = input.used
     ? quantityIn(input.used, record.unit)

@@ -95,17 +95,19 @@ export const markPurchaseMade = task({
       await licenseOrder(client, run, id);
       const order = await client.require(orders, id);
       const reason = await whyJobIsRequired(client, order);
-      if (reason !== undefined)
+      if (reason !== undefined) {
         throw new InputError(
           `the order needs a job on a registered machine, because ${reason}`,
           "",
           "JOB_REQUIRED",
         );
+      }
       const count = await unplannedUnits(client, order);
-      if (count === 0)
+      if (count === 0) {
         throw new InputError("open jobs already cover every unit", "Finish or cancel them.", "WRONG_STATUS", {
           fix: suggest("production.job.finish", idToText("ordr", id)),
         });
+      }
       const { maker, version } = order.terms;
       const isUsed = usedSerialCheck(client, maker, version);
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);

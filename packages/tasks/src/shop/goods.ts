@@ -50,7 +50,8 @@ export async function designGoods(client: TaskClient, id: Id<"vers">): Promise<G
     client.require(designVersions, id),
     readMetadata(client, id),
   ]);
-  const [title, part] = [metadata?.title ?? shortId("vers", id), designPart(version, metadata)];
+  const title = metadata?.title ?? shortId("vers", id);
+  const part = designPart(version, metadata);
   for (const it of await warningLines(client.api, [idToText("vers", id)])) client.warn(it);
   if (typeof part !== "string") return { title, part };
   const fix = version.status === "RETIRED" ? undefined : suggest("trade.rfq.create", idToText("vers", id));
@@ -66,12 +67,14 @@ export async function ownGoods(
 ): Promise<OwnGoods> {
   const measurements = await measureModel(file, client.readModel);
   const unit = confirmed ?? measurements.unit ?? "mm";
-  if (confirmed === undefined && likelyUnit(measurements) !== unit)
+  if (confirmed === undefined && likelyUnit(measurements) !== unit) {
     client.warn(`${file.name} is very small in millimetres. If it has another unit, give that unit.`);
-  if ((measurements.bodies ?? 1) > 1)
+  }
+  if ((measurements.bodies ?? 1) > 1) {
     client.warn(
       `${file.name} has ${measurements.bodies} loose bodies. Unless they overlap, they are made as separate pieces.`,
     );
+  }
   const geometry = inMillimetres(measurements, unit);
   return { title: file.name, part: { size: geometry }, file, unit, geometry };
 }

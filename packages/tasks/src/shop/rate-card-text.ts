@@ -39,32 +39,35 @@ export function parseCountry(text: string): string {
 
 export function parseCardMaterial(text: string, currency: CurrencyFormat): CardMaterial {
   const [name, price, colours] = splitCardRow(text);
-  if (name === "" || price === "" || wordsOf(colours).length === 0)
+  if (name === "" || price === "" || wordsOf(colours).length === 0) {
     throw new InputError(
       `the material ${JSON.stringify(text)} is incomplete`,
       "Give a name, a price per cm³ and at least one colour, as in PLA=0.08:black,white.",
     );
+  }
   return { name, colours: wordsOf(colours), pricePerCm3: parseMoney(price, currency) };
 }
 
 export function parseDiscount(text: string): Discount {
   const [quantity, share] = splitCardRow(text);
-  if (!/^\d{1,6}$/.test(quantity) || share === "")
+  if (!/^\d{1,6}$/.test(quantity) || share === "") {
     throw new InputError(
       `the discount ${JSON.stringify(text)} is incomplete`,
       "Give a quantity and a percentage, as in 10=5%.",
     );
+  }
   return { minQuantity: Number(quantity), bps: parseShare(share.endsWith("%") ? share : `${share}%`) };
 }
 
 export function parseZone(text: string, currency: CurrencyFormat): ShippingZone {
   const [places, price, time] = splitCardRow(text);
   const transitTime = durationFromText(/^\d+$/.test(time) ? `${time}d` : time);
-  if (wordsOf(places).length === 0 || price === "" || transitTime === undefined)
+  if (wordsOf(places).length === 0 || price === "" || transitTime === undefined) {
     throw new InputError(
       `the shipping zone ${JSON.stringify(text)} is incomplete`,
       "Give the countries, a price and the days in transit, as in GB,CH=14.90:6d. You can also write EU or world.",
     );
+  }
   const named = places.toLowerCase() === WORLD ? [] : wordsOf(places);
   const countries = named.flatMap((it) => (it.toUpperCase() === "EU" ? EU : parseCountry(it)));
   return { countries: [...new Set(countries)], price: parseMoney(price, currency), transitTime };
@@ -95,8 +98,9 @@ export function parseBuildVolume(text: string): RateCard["buildVolume"] {
 /** "EU" stands for the members that no earlier zone lists. */
 function placesOf({ countries }: ShippingZone, earlier: readonly ShippingZone[]): string {
   const members = EU.filter((it) => !earlier.some((zone) => zone.countries.includes(it)));
-  if (members.length < 2 || !members.every((it) => countries.includes(it)))
+  if (members.length < 2 || !members.every((it) => countries.includes(it))) {
     return countries.join(", ") || WORLD;
+  }
   return ["EU", ...countries.filter((it) => !EU.includes(it))].join(", ");
 }
 

@@ -50,9 +50,11 @@ function cardField(fits: (card: RateCard) => boolean) {
     where: (it, { isMe }) => isMe(it.maker) && fits(it),
     display: async (id, { client }) => (await client.require(rateCards, id)).process,
     async find(text, { client }, where) {
-      for (const it of await ownRateCards(client))
-        if (it.record.process.toLowerCase() === text.toLowerCase() && (await where(it.record, it.id)))
+      for (const it of await ownRateCards(client)) {
+        if (it.record.process.toLowerCase() === text.toLowerCase() && (await where(it.record, it.id))) {
           return it;
+        }
+      }
       return await resolve(client, rateCards, text, { where });
     },
   });
@@ -166,8 +168,9 @@ export async function defaultRateCard(
 }
 
 async function locate(country: string | undefined, name: string | undefined): Promise<RateCard["location"]> {
-  if (country === undefined || name === undefined)
+  if (country === undefined || name === undefined) {
     throw new InputError("a rate card needs a town and a country", "Give both, such as Munich and DE.");
+  }
   const town = await findTown(country, name);
   if (town === undefined) {
     const known = (await townsOf(country)).slice(0, SUGGESTED_TOWNS_MAX).map((it) => it.name);
@@ -187,11 +190,12 @@ export async function draftRateCard(
   input: Values<typeof CARD_FIELDS>,
 ): Promise<RateCard> {
   const current = input.card && (await client.require(rateCards, input.card));
-  if (current !== undefined && current.currency !== input.currency)
+  if (current !== undefined && current.currency !== input.currency) {
     throw new InputError(
       `this card's prices are in ${current.currency}`,
       "Publish a new card for another currency.",
     );
+  }
   const { country = current?.location.country, town = current?.location.town } = input;
   const isUnmoved = current?.location.country === country && current?.location.town === town;
   const location = current !== undefined && isUnmoved ? current.location : await locate(country, town);
@@ -200,11 +204,12 @@ export async function draftRateCard(
   const min = await client.parameter("arbiterFeeMin");
   const arbiterFee = input.deposit ?? Amount.of(Math.max(base.terms.arbiterFee, min));
   await checkArbiterFee(client, arbiterFee, base.currency);
-  if (taxBps > TAX_BPS_MAX)
+  if (taxBps > TAX_BPS_MAX) {
     throw new InputError(
       `a tax rate of ${formatShare(taxBps)} is too high`,
       `Use at most ${formatShare(TAX_BPS_MAX)}.`,
     );
+  }
   return {
     ...base,
     ...{ location, leadTime, taxBps },

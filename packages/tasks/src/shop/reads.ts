@@ -65,8 +65,9 @@ const DESIGN_OR_FILE = new Field<string | FileInput>(
 );
 
 async function goodsOf(client: TaskClient, part: string | FileInput, unit: LengthUnit | undefined) {
-  if (typeof part === "string")
+  if (typeof part === "string") {
     return { ...(await designGoods(client, (await resolveVersion(client, part)).id)), notes: [] };
+  }
   const goods = await ownGoods(client, part, unit);
   return { ...goods, notes: describeOwnGoods(goods) };
 }
@@ -97,10 +98,11 @@ export const showQuotes = read({
   },
   async load(client, { part: wanted, unit, town, ...options }) {
     const position = town === undefined ? undefined : await findTown(options.country, town);
-    if (town !== undefined && position === undefined)
+    if (town !== undefined && position === undefined) {
       client.warn(
         `No distances are shown, because ${town} is not in the list of towns. Name the nearest large town.`,
       );
+    }
     const choice = { ...options, position };
     const { part, notes } = await goodsOf(client, wanted, unit);
     const market = await Market.load(client);

@@ -117,8 +117,9 @@ export async function readReviews(
   const newest = end - 1 - page * REVIEWS_PER_PAGE;
   const numbers = Array.from({ length: Math.min(limit, newest + 1 - start) }, (_, at) => newest - at);
   const found: ShownReview[] = [];
-  for (const batch of batchesOf(numbers, REVIEWS_PER_PAGE))
+  for (const batch of batchesOf(numbers, REVIEWS_PER_PAGE)) {
     found.push(...(await Promise.all(batch.map((it) => readReview(client, maker, it)))).flat());
+  }
   return { rating, reviews: found };
 }
 
@@ -205,7 +206,8 @@ export const createReview = task({
 async function ownText(client: TaskClient, order: Id<"ordr">): Promise<Id<"file"> | undefined> {
   const number = await getIfReadable(client, orderReviews, order);
   if (number === undefined) return undefined;
-  const [{ buyer, maker }, me] = [(await client.require(orders, order)).terms, await client.me()];
+  const { buyer, maker } = (await client.require(orders, order)).terms;
+  const me = await client.me();
   const review = await client.get(reviews, { maker, number });
   const file = (equalBytes(me, buyer) ? review?.text : equalBytes(me, maker) ? review?.reply : undefined)
     ?.file;
@@ -227,11 +229,12 @@ export const replyToReview = task({
   },
   async execute(client, { order, text }, run) {
     const { maker } = (await client.require(orders, order)).terms;
-    if (!equalBytes(maker, await client.me()) || !(await hasReview(client, order)))
+    if (!equalBytes(maker, await client.me()) || !(await hasReview(client, order))) {
       throw new InputError(
         "you have no review to reply to on this order",
         "Only its maker can reply to a review.",
       );
+    }
     const file = await storeText(client, run, text);
     return await run.submit("reply", async () => {
       const earlier = await ownText(client, order);

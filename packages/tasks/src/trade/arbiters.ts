@@ -43,7 +43,8 @@ function canArbitrate(state: StateView, id: Id<"acct">, others: readonly Id<"acc
 
 /** The first arbiter on the ledger's list that is independent of all sides. */
 export async function chooseArbiter(client: TaskClient, sides: readonly Id<"acct">[]): Promise<Id<"acct">> {
-  const [roster, now] = [await readRoster(client), client.now()];
+  const roster = await readRoster(client);
+  const now = client.now();
   const find = (state: StateView) => roster.find((id) => canArbitrate(state, id, sides, now));
   const arbiter = await withProvenState(client, find, AS_FAR_AS_READABLE);
   if (arbiter !== undefined) return arbiter;

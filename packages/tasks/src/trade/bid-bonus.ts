@@ -25,8 +25,9 @@ export async function orderBonusNotes(
   const bonus = await client.get(orderBonuses, id);
   if (bonus === undefined) return [];
   const amount = await client.money(bonus.amount, terms.currency);
-  if (until !== undefined)
+  if (until !== undefined) {
     return [`The maker also receives a bonus of ${amount} for its early bid, if every unit is paid for.`];
+  }
   return [
     `The maker received ${await client.money(bonus.paid, terms.currency)} of its bonus of ${amount} for an early bid.`,
   ];

@@ -80,8 +80,9 @@ export async function ownBid(client: TaskClient, rfq: Rfq): Promise<Found<"bid",
 }
 
 async function canBid(rfq: Rfq, viewer: Viewer): Promise<boolean> {
-  if (rfq.status !== "OPEN" || viewer.isMe(rfq.buyer) || !(await viewerHasRole(viewer, "maker")))
+  if (rfq.status !== "OPEN" || viewer.isMe(rfq.buyer) || !(await viewerHasRole(viewer, "maker"))) {
     return false;
+  }
   return rfq.bidding.kind === "open" || (await ownBid(viewer.client, rfq)) === undefined;
 }
 
@@ -147,8 +148,9 @@ export const createBid = task({
       const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
       const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
       const maxDuesPerUnit = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
-      if (rfq.bidding.kind === "open")
+      if (rfq.bidding.kind === "open") {
         return op("rfq.bid", { rfq: id, ...quote, ...resources, maxDuesPerUnit });
+      }
       const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
       const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
       // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
@@ -193,30 +195,34 @@ async function checkQuote(
 ) {
   const { bidding, maxUnitPrice, decidedBy, dueAt, agreement } = rfq;
   const money = (amount: number) => client.money(amount, agreement.currency);
-  if (earlier !== undefined && bidding.kind === "sealed")
+  if (earlier !== undefined && bidding.kind === "sealed") {
     throw new InputError("you have already placed a sealed bid, and it cannot be changed", "", "DUPLICATE", {
       fix: revealWhenClosed(id),
     });
-  if (quote.unitPrice > maxUnitPrice)
+  }
+  if (quote.unitPrice > maxUnitPrice) {
     throw new InputError(
       "the price is above the buyer's maximum",
       `Bid at most ${await money(maxUnitPrice)}.`,
       "QUOTE_OUT_OF_BOUNDS",
     );
-  if (quote.dueAt <= decidedBy || quote.dueAt > dueAt)
+  }
+  if (quote.dueAt <= decidedBy || quote.dueAt > dueAt) {
     throw new InputError(
       `delivery by ${formatDeadline(quote.dueAt)} is outside the RFQ's limits`,
       `It must be after ${formatDeadline(decidedBy)} and by ${formatDeadline(dueAt)}. The default is the latest date.`,
       "QUOTE_OUT_OF_BOUNDS",
     );
+  }
   if (earlier?.quote === undefined || bidding.kind === "sealed") return;
   const highest = earlier.quote.unitPrice - Math.max(1, bidding.tick);
-  if (quote.unitPrice > highest)
+  if (quote.unitPrice > highest) {
     throw new InputError(
       `you have already bid ${await money(earlier.quote.unitPrice)}`,
       `To improve on it, bid at most ${await money(highest)}.`,
       "BID_NOT_IMPROVED",
     );
+  }
 }
 
 /** Returns the royalties and the kit fee per unit that the summary shows. */
@@ -284,8 +290,9 @@ async function qualify(
     const qualifications = found.filter((it) => it !== undefined);
     if (qualifications.length === found.length) return { machine, qualifications };
   }
-  for (const id of eligibility.standards)
+  for (const id of eligibility.standards) {
     needs.push(`certification to ${(await client.require(standards, id)).code}`);
+  }
   throw new InputError(
     `${chosen === undefined ? "none of your machines meets" : "that machine does not meet"} the RFQ's criteria`,
     `It needs: ${needs.join(", ")}.`,
@@ -378,24 +385,27 @@ async function reveal(
   run: Run,
 ): Promise<RevealedBid> {
   const bid = await ownBid(client, await client.require(rfqs, id));
-  if (bid?.record.commitment === undefined)
+  if (bid?.record.commitment === undefined) {
     throw new InputError(
       `you have no sealed bid on RFQ ${shortId("rfq", id)}`,
       "An open bid needs no reveal.",
       "NOT_FOUND",
     );
+  }
   const secret = await keptSecret(client, secretName(bid.record.commitment));
   const sealed = secret && decode(sealedBidSchema(), secret);
-  if (sealed === undefined || isRejection(sealed))
+  if (sealed === undefined || isRejection(sealed)) {
     throw new InputError(
       "the price and salt of your sealed bid are neither stored here nor in your mailbox",
       "Reveal it from the browser or the home directory that you bid with.",
       "NOT_FOUND",
     );
+  }
   const receipt = await run.submit("reveal", async () => {
     requireRfqStatus(id, await afterBidding(client, id, shouldWait), "REVEALING");
-    if (bid.record.status !== "SEALED")
+    if (bid.record.status !== "SEALED") {
       throw new InputError("your bid is already revealed", "", "WRONG_STATUS", { fix: suggestShowRfq(id) });
+    }
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
   const { status } = await client.require(bids, bid.id);
@@ -413,13 +423,14 @@ async function afterBidding(client: TaskClient, id: Id<"rfq">, shouldWait: boole
     if (rfq.status !== "OPEN" || rfq.until === undefined) return rfq;
     const leftMs = Number((rfq.until - client.now()) / MILLISECOND);
     const closes = formatDeadline(rfq.until);
-    if (leftMs > 0 && !shouldWait)
+    if (leftMs > 0 && !shouldWait) {
       throw new InputError(
         `bidding is open until ${closes}`,
         "Reveal the bid then, or let the task wait.",
         "TOO_EARLY",
         { fix: revealWhenClosed(id) },
       );
+    }
     client.progress({ message: `Bidding closes at ${closes}` });
     await client.sleep(Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, leftMs)));
   }

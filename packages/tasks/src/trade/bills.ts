@@ -86,11 +86,12 @@ export function lineQuantityText({ min, max, per, unit, isOptional }: NamedLine)
 
 function totalsByVersion(counts: readonly PartCount[]): readonly PartCount[] {
   const totals = new Map<string, PartCount>();
-  for (const { version, quantity } of counts)
+  for (const { version, quantity } of counts) {
     totals.set(bytesToHex(version), {
       version,
       quantity: quantity + (totals.get(bytesToHex(version))?.quantity ?? 0),
     });
+  }
   return [...totals.values()];
 }
 
@@ -120,8 +121,9 @@ export async function findAssemblies(
     .call(listAssemblies, { id: part, limit, signal: client.signal })
     .catch(ignoreDenial);
   const found: Id<"vers">[] = [];
-  for (const { version } of page?.items.slice(0, limit) ?? [])
+  for (const { version } of page?.items.slice(0, limit) ?? []) {
     if ((await client.get(bills, version))?.lines.some(suppliedBy([{ version: part }]))) found.push(version);
+  }
   return found;
 }
 
@@ -261,7 +263,7 @@ export async function checkSubOrder(
   const parts = await readOrderParts(client, { id: parent, record });
   const part = parts.find((it) => equalBytes(it.version, version));
   const name = shortId("ordr", parent);
-  if (part === undefined)
+  if (part === undefined) {
     throw new InputError(
       `${await versionTitle(client, version)} is not in the bill of materials of order ${name}`,
       parts.length === 0
@@ -269,14 +271,16 @@ export async function checkSubOrder(
         : `The bill lists: ${parts.map((it) => `${it.title} (${shortId("vers", it.version)})`).join(", ")}.`,
       "NOT_IN_BILL",
     );
+  }
   const open = part.subOrders.reduce((sum, { details }) => sum + (details?.isOpen ? details.quantity : 0), 0);
-  if (open + quantity > part.needed)
+  if (open + quantity > part.needed) {
     throw new InputError(
       `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
       `Order at most ${Math.max(0, part.needed - open)}.`,
       "PARTS_ALREADY_ORDERED",
       { fix: suggestShowOrder(parent) },
     );
+  }
 }
 
 /** Whether `owner` can install the unit, and it would count towards a bill. */
@@ -377,13 +381,14 @@ export const assembleOrder = task({
     if (await run.hasEffects()) client.reportResumed();
     const order = await requireOrderFor(client, input.order, "make", "ship");
     const listed = await installedLinesOf(client, order);
-    if (listed.length === 0)
+    if (listed.length === 0) {
       throw new InputError(
         "the order's design has no bill of materials",
         "You can still install a single part.",
         "NOT_FOUND",
         { fix: suggest("unit.install") },
       );
+    }
     const assemblies = await readAssemblies(client, order.units);
     const allParts = async () => [
       ...assemblies.flatMap((it) => it.parts),
@@ -395,7 +400,7 @@ export const assembleOrder = task({
     const missing: BillPart[] = [];
     for (const it of lacking) missing.push({ ...it, title: await versionTitle(client, it.version) });
     // A step is named after its parts, because a resumed run has other parts left.
-    for (const batch of batchesOf(installs))
+    for (const batch of batchesOf(installs)) {
       await run.submit(`install ${batch.map((it) => bytesToHex(it.unit))}`, () =>
         Promise.all(
           batch.map(async (it) =>
@@ -403,6 +408,7 @@ export const assembleOrder = task({
           ),
         ),
       );
+    }
     return { installed: installs.length, missing };
   },
   async report({ client, input, result: { installed, missing } }) {

@@ -95,7 +95,8 @@ export const createOffer = task({
         chosenTerms(input),
       );
       const { model: machineModel, region } = await advertisedMachine(client, input.machine, kit);
-      const [until, dueAt] = [client.after(input.expires), client.after(leadTime)];
+      const until = client.after(input.expires);
+      const dueAt = client.after(leadTime);
       const sample = {
         ...agreement,
         ...dues,
@@ -145,7 +146,8 @@ export const createOffer = task({
     return { offer: receipt.event("offer.published").offer, files };
   },
   async report({ client, input, result }) {
-    const [offer, maker] = [idToText("offr", result.offer), await participantName(client, await client.me())];
+    const offer = idToText("offr", result.offer);
+    const maker = await participantName(client, await client.me());
     return {
       message: "Published the offer.",
       next: [
@@ -179,13 +181,14 @@ async function advertisedMachine(
   const own = (await ownFabricators(client)).map((it) => it.record);
   const fitting = own.filter((it) => model === undefined || it.model === model);
   const [first] = fitting;
-  if (first === undefined)
+  if (first === undefined) {
     throw new InputError(
       `you have no active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`,
       "",
       "NOT_FOUND",
       { fix: suggest("production.machine.create") },
     );
+  }
   if (fitting.every((it) => it.model === first.model && it.region === first.region)) return first;
   const choices = fitting.map((it) => `  ${it.serial}  ${it.model}  ${it.region}`).join("\n");
   throw new InputError(

@@ -28,8 +28,9 @@ export async function describeAdvance(client: TaskClient, advance: Advance): Pro
   const financier = await participantName(client, advance.financier);
   const amount = await client.money(advance.amount, currency);
   const repayment = await client.money(advance.repayment, currency);
-  if (status === "REQUESTED" || status === "CANCELLED")
+  if (status === "REQUESTED" || status === "CANCELLED") {
     return `The maker asked ${financier} for ${amount}, against ${repayment} of its share.`;
+  }
   const lent = `${financier} advanced ${amount}`;
   if (status === "FUNDED") return `${lent}, and receives the first ${repayment} of the maker's share.`;
   if (shortfall === undefined) return `${lent}, and was repaid ${repayment}.`;
@@ -44,8 +45,9 @@ export async function consentNotes(
 ): Promise<readonly string[]> {
   if (order.advance === undefined) return [];
   if (order.proposal?.hasConsent === true) return ["The maker's financier has consented."];
-  if ((await readAdvanceOf(client, order)) === undefined)
+  if ((await readAdvanceOf(client, order)) === undefined) {
     return ["The maker has asked for an advance, so this may need its financier's consent."];
+  }
   const earned = earnedUnder(order, proposal, client.now());
   const isNeeded = await withProvenState(client, (state) => needsConsent(state, order, earned));
   return isNeeded ? ["This needs the consent of the maker's financier."] : [];

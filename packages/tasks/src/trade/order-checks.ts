@@ -46,7 +46,8 @@ export async function canAct(
   order: Order,
   ...actions: readonly OrderAction[]
 ): Promise<boolean> {
-  const [steps, me] = [await readSteps(client, order), await client.me()];
+  const steps = await readSteps(client, order);
+  const me = await client.me();
   return actions.some((it) => canTakeStep(steps, it, me));
 }
 
@@ -115,21 +116,24 @@ export async function requireOrderFor(
   const order = await client.require(orders, id);
   if (await canAct(client, order, ...actions)) return order;
   const [action] = actions;
-  if (action === "rule" && order.status === "DISPUTED")
+  if (action === "rule" && order.status === "DISPUTED") {
     throw new InputError(
       `you are not the current arbiter of order ${shortId("ordr", id)}`,
       `Only ${await participantName(client, currentArbiter(order))} can do this.`,
       "NOT_YOURS",
     );
+  }
   // A financier is not known as one before the order can be disputed.
-  if (partyIn(order, await client.me()) !== undefined || !rolesFor(action).includes("financier"))
+  if (partyIn(order, await client.me()) !== undefined || !rolesFor(action).includes("financier")) {
     await requireOwnOrder(client, id, rolesFor(action));
+  }
   const note = statusNote(order);
   const message = `order ${shortId("ordr", id)} is ${order.status}${note === undefined ? "" : ` (${note})`}, so you cannot ${ACTION_TEXTS[action]}`;
-  if (action === "withdraw" && (await canAct(client, order, "cancel")))
+  if (action === "withdraw" && (await canAct(client, order, "cancel"))) {
     throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {
       fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }),
     });
+  }
   const own = actionsOf(await readSteps(client, order), await client.me());
   const step = await suggestedStep(client, order);
   throw new InputError(message, own === "" ? "" : `You can ${own}.`, "WRONG_STATUS", {
@@ -212,8 +216,9 @@ export async function suggestedStep(client: TaskClient, order: Order): Promise<S
   if (first === undefined || first.by === "unknown") return undefined;
   const { action, by } = first;
   // A-6: the buyer's confirmation can be a proposal, which the maker answers.
-  if (action === "confirm" && order.proposal !== undefined && equalBytes(order.proposal.by, by))
+  if (action === "confirm" && order.proposal !== undefined && equalBytes(order.proposal.by, by)) {
     return { by: order.terms.maker, task: "order.approve" };
+  }
   const task = taskFor(order, action);
   return task === undefined ? undefined : { by, task };
 }
@@ -248,8 +253,9 @@ export function ownOrderField(
       return preferring(resolve(client, orders, text, { where: isOpen }), () =>
         resolve(client, orders, text, { where: isOwn, that }),
       ).catch(async (error: unknown) => {
-        if (error instanceof InputError && error.code === "NOT_FOUND")
+        if (error instanceof InputError && error.code === "NOT_FOUND") {
           await rejectOtherRole(client, text, roles);
+        }
         throw error;
       });
     },
@@ -261,8 +267,9 @@ async function rejectOtherRole(client: TaskClient, name: string, roles: readonly
   const me = await client.me();
   const own = (await candidates(client, orders, name)).filter((it) => partyIn(it.record, me) !== undefined);
   const order = own.find((it) => it.record.until !== undefined) ?? own[0];
-  if (order !== undefined && !own.some(({ record }) => roles.some((it) => it === partyIn(record, me))))
+  if (order !== undefined && !own.some(({ record }) => roles.some((it) => it === partyIn(record, me)))) {
     await requireOwnOrder(client, order.id, roles);
+  }
 }
 
 export function orderOutput<T extends { readonly report: Awaited<ReturnType<typeof orderReport>> }>(

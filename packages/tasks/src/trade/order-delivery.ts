@@ -75,8 +75,9 @@ export const shipOrder = task({
     acknowledgeWarnings: despiteWarningsField,
   },
   async execute(client, { order: id, carrier, number = "", link }, run) {
-    if (carrier === undefined && (number !== "" || link !== undefined))
+    if (carrier === undefined && (number !== "" || link !== undefined)) {
       throw new InputError("the tracking details have no carrier", "Name the carrier, such as DHL.");
+    }
     const tracking = carrier === undefined ? undefined : trackingBody({ carrier, number, link });
     const isCorrection =
       tracking !== undefined && (await checkTracking(client, id)) && !(await run.hasEffects());
@@ -112,19 +113,21 @@ async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
   await requireAssembled(client, id, order);
   for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
   const warnings = warningsOfProcess(await readOrderProcess(client, order));
-  if (warnings.length > 0)
+  if (warnings.length > 0) {
     await client.confirm({
       title: "Ship without a verified process",
       lines: [],
       notes: ["The buyer sees these warnings before paying."],
       warnings,
     });
-  if (order.purchase !== undefined)
+  }
+  if (order.purchase !== undefined) {
     await client.confirm({
       title: `Mark ${await describeGoods(client, order.terms)} as shipped`,
       lines: [],
       notes: ["You are paid when the buyer confirms receipt, or after a notice if it reports no problem."],
     });
+  }
   return op("order.ship", { order: id });
 }
 
@@ -141,17 +144,20 @@ async function checkShippable(
     new InputError(`${serial} ${problem}`, advice, "NOT_READY_TO_SHIP", {
       fix: await suggestForOrder(client, name, id, party),
     });
-  if (terms.requiresInspection && quality === "NONE")
+  if (terms.requiresInspection && quality === "NONE") {
     throw await unmet("has not been inspected", "unit.inspect", terms.inspector);
-  if (terms.requiresInspection && quality === "FAIL")
+  }
+  if (terms.requiresInspection && quality === "FAIL") {
     throw await unmet(
       "failed inspection",
       "production.job.start",
       terms.maker,
       "Scrap it, and then make another.",
     );
-  if (terms.requiresSeal && found.length === 0)
+  }
+  if (terms.requiresSeal && found.length === 0) {
     throw await unmet("has no seal", "unit.seal.attach", terms.maker);
+  }
 
   const hasInactiveSeal = found.some(({ record }) => record.status === "BOUND");
   if (!hasInactiveSeal) return;
@@ -166,16 +172,19 @@ async function checkShippable(
     client.warn(`${problem}. Until then, the buyer cannot scan and receive it.`);
   }
 
-  if (terms.activation !== "buyer")
+  if (terms.activation !== "buyer") {
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
+  }
 }
 
 /** The order's units that the buyer has not accepted. */
 async function unitsInTransit(client: TaskClient, order: Order): Promise<readonly Found<"unit", Unit>[]> {
   const found: Found<"unit", Unit>[] = [];
-  for (const id of order.units)
-    if (!order.received.some((it) => equalBytes(it, id)))
+  for (const id of order.units) {
+    if (!order.received.some((it) => equalBytes(it, id))) {
       found.push({ id, record: await client.require(units, id) });
+    }
+  }
   return found;
 }
 
@@ -186,8 +195,9 @@ async function submitForUnits(
   ids: readonly Id<"unit">[],
   opOf: (unit: Id<"unit">) => Op,
 ) {
-  for (const batch of batchesOf(ids))
+  for (const batch of batchesOf(ids)) {
     await run.submit(`${name} ${batch.map(bytesToHex)}`, () => batch.map(opOf));
+  }
 }
 
 function acceptCustody(run: Run, ids: readonly Id<"unit">[]): Promise<void> {
@@ -298,29 +308,34 @@ export const receiveOrder = task({
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
     const isResumed = await run.hasEffects();
     if (isResumed) client.reportResumed();
-    if (isResumed && (status === "SETTLED" || status === "DISPUTED"))
+    if (isResumed && (status === "SETTLED" || status === "DISPUTED")) {
       return { isConfirmed: status === "SETTLED" };
+    }
     const order = await requireOrderFor(client, id, "receive", "confirm");
     const arriving = await arrivingUnits(client, id, order);
     if (isCustodyOnly || status === "DISPUTED") {
       for (const it of warningsOfProcess(await readOrderProcess(client, order))) client.warn(it);
-      if (status === "DISPUTED")
+      if (status === "DISPUTED") {
         await client.confirm({
           title: `Accept the units of the disputed order for ${await describeGoods(client, order.terms)}`,
           lines: [],
           notes: ["If no arbiter rules, you pay for the units that you have accepted and kept."],
         });
+      }
       await acceptCustody(run, arriving);
       return { isConfirmed: false };
     }
     const held = [...order.received, ...arriving];
     const chips = await client.chips();
-    for (const seal of await sealsOnUnits(client, held))
-      if (seal.record.profile !== "attested") chipOf(seal, chips);
-      else
+    for (const seal of await sealsOnUnits(client, held)) {
+      if (seal.record.profile !== "attested") {
+        chipOf(seal, chips);
+      } else {
         client.warn(
           `The NFC tag of ${seal.serial} is not checked here. Tap it before you release the payment.`,
         );
+      }
+    }
     const retry = suggest("order.receive", idToText("ordr", id));
     const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
     await confirmRelease(
@@ -405,8 +420,9 @@ async function arrivingUnits(
   const found = await unitsInTransit(client, order);
   const missing = found.find(({ record }) => !isOfferedTo(record, buyer));
   // A delivered order can be confirmed without the units that went back.
-  if (missing === undefined || order.status === "DELIVERED")
+  if (missing === undefined || order.status === "DELIVERED") {
     return found.filter(({ record }) => isOfferedTo(record, buyer)).map((it) => it.id);
+  }
   const isUndelivered = order.deliveredAt === undefined && carrier !== undefined;
   const fix = isUndelivered
     ? suggest("order.deliver", idToText("ordr", id))

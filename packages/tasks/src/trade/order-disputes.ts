@@ -100,14 +100,16 @@ async function submitStatement(
   const all = text === undefined ? evidence : [await textFile(run, text, evidence), ...evidence];
   const [first, ...others] = all;
   if (first === undefined) throw new InputError("there is nothing to record", "Give a message or a file.");
-  if (all.length > PARTY_DOCUMENTS_MAX)
+  if (all.length > PARTY_DOCUMENTS_MAX) {
     throw new InputError(
       "too many files",
       `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
     );
+  }
   // I-5: a suspended party cannot send a note, but storing its evidence records the digests too.
-  if (buildFirst === undefined && (await isSuspended(client)))
+  if (buildFirst === undefined && (await isSuspended(client))) {
     return await storeEvidence(client, run, order, all);
+  }
   await run.submitOnly(
     async () => [
       buildFirst === undefined
@@ -120,8 +122,9 @@ async function submitStatement(
   );
   const record = await client.require(orders, order);
   const party = partyIn(record, await client.me());
-  if ((party === "buyer" || party === "maker") && (await isSuspended(client)))
+  if ((party === "buyer" || party === "maker") && (await isSuspended(client))) {
     return await storeEvidence(client, run, order, all);
+  }
   return { files: await storeDocuments(client, run, all, documentReaders(record)) };
 }
 
@@ -203,8 +206,9 @@ export const disputeOrder = task({
 /** Matches serial numbers and id prefixes among the order's own units, so it needs no index. */
 async function findOrderedUnit(client: TaskClient, order: Id<"ordr">, name: string): Promise<Id<"unit">> {
   const known: { readonly id: Id<"unit">; readonly serial: string | undefined }[] = [];
-  for (const id of (await client.require(orders, order)).units)
+  for (const id of (await client.require(orders, order)).units) {
     known.push({ id, serial: (await client.get(publicUnits, id))?.serial });
+  }
   const isPrefix = name.startsWith("unit1");
   const [only, other] = known.filter(
     ({ id, serial }) => serial === name || (isPrefix && idToText("unit", id).startsWith(name)),
@@ -304,11 +308,12 @@ export const ruleOnOrder = task({
   execute: (client, input, run) =>
     submitStatement(client, run, input, async (digest) => {
       const { order: id, winner, inspectionBps } = input;
-      if ((winner ?? inspectionBps) === undefined && !hasOutcome(input))
+      if ((winner ?? inspectionBps) === undefined && !hasOutcome(input)) {
         throw new InputError(
           "the ruling has no outcome",
           "Give a winner, the unpaid units or a refund, which can be 0%.",
         );
+      }
       const order = await requireOrderFor(client, id, "rule");
       const voidUnits = winner === "buyer" ? order.units : [];
       const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
@@ -356,16 +361,16 @@ export async function describeSettlement(
   }
   const { penalty } = settlement.division;
   if (penalty > 0) notes.push(`The maker pays a late penalty of ${await client.money(penalty, currency)}.`);
-  if (order.ruling !== undefined)
+  if (order.ruling !== undefined) {
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
-  if (payouts.some((it) => it.purpose === "early refund"))
+  }
+  if (payouts.some((it) => it.purpose === "early refund")) {
     notes.push("The early refund has already been paid.");
+  }
   const { bond, arbiterFee: deposit } = order.terms;
   const { forfeited, arbiterFee } = settlement;
-  const [toMaker, toBuyer] = [
-    await client.money(bond - forfeited - arbiterFee.maker, currency),
-    await client.money(deposit - arbiterFee.buyer, currency),
-  ];
+  const toMaker = await client.money(bond - forfeited - arbiterFee.maker, currency);
+  const toBuyer = await client.money(deposit - arbiterFee.buyer, currency);
   notes.push(`The maker gets ${toMaker} of its bond back, and the buyer ${toBuyer} of its deposit.`);
   return { lines: await paidOutLines(client, payouts, currency), notes };
 }
@@ -501,8 +506,9 @@ async function withUnitState(
 function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
   const kind = kindOfChange(change);
   if (kind === "cancel") return { kind };
-  if (kind === "settle")
+  if (kind === "settle") {
     return { kind, ruling: rulingOf(change, { feeOnBuyerBps: ruling?.ruling.feeOnBuyerBps ?? BPS / 2 }) };
+  }
   const {
     quantity = terms.quantity,
     unitPrice = terms.unitPrice,
@@ -532,8 +538,9 @@ async function proposalSummary(client: TaskClient, verb: string, order: Order, p
 
     await checkPrice(client, after);
     const added = escrowTotal(after) - escrowTotal(terms);
-    if (added > 0 && equalBytes(terms.buyer, await client.me()))
+    if (added > 0 && equalBytes(terms.buyer, await client.me())) {
       held.push(`Another ${await client.money(added, terms.currency)} of your money is held now.`);
+    }
   }
   const title = `${verb} to ${proposal.kind} the order for ${await describeGoods(client, terms)}`;
   const { lines, notes = [] } = await describeProposal(client, order, proposal);
@@ -557,11 +564,12 @@ export async function describeProposal(
   }
   const { terms } = order;
   const { currency } = terms;
-  if (proposal.kind === "cancel")
+  if (proposal.kind === "cancel") {
     return {
       lines: await paidOutLines(client, cancellationPayouts(terms, order.inspectionEarned), currency),
       notes: ["The maker's bond and the buyer's deposit are returned. Open jobs are aborted."],
     };
+  }
   const after = { ...terms, ...proposal.terms };
   const isReconfigured = !equalBytes(after.configDigest ?? ZERO_DIGEST, terms.configDigest ?? ZERO_DIGEST);
   return {
@@ -601,21 +609,23 @@ export const approveOrderChange = task({
       const isTheirs = order.proposal !== undefined && !equalBytes(order.proposal.by, await client.me());
       const proposed = isTheirs && what !== "ruling" ? await client.get(orderProposals, id) : undefined;
       const ruling = what === "proposal" ? undefined : order.ruling?.ruling;
-      if (proposed !== undefined && ruling !== undefined)
+      if (proposed !== undefined && ruling !== undefined) {
         throw new InputError(
           "the order has both a ruling and a proposal",
           "Compare them, then choose the ruling or the proposal.",
           "AMBIGUOUS",
           { fix: suggestShowOrder(id) },
         );
+      }
       const proposal = ruling === undefined ? proposed : ({ kind: "settle", ruling } as const);
-      if (proposal === undefined)
+      if (proposal === undefined) {
         throw new InputError(
           "nothing waits for your approval",
           "Only the other party can approve your own proposal.",
           "WRONG_STATUS",
           { fix: suggestShowOrder(id) },
         );
+      }
       const summary = await proposalSummary(client, "Agree", order, proposal);
       await client.confirm({ ...summary, terms: termsDigest(id, proposal) });
       return op("order.approve", { order: id, proposal });

@@ -226,11 +226,12 @@ async function documentsOf(
   { terms }: Order,
 ): Promise<readonly ListedDocument[]> {
   const documents = [...(await termDocuments(client, terms, [terms.buyer, terms.maker]))];
-  for (const { by, purpose, digest } of (await client.get(orderDocuments, id)) ?? [])
+  for (const { by, purpose, digest } of (await client.get(orderDocuments, id)) ?? []) {
     documents.push({
       by,
       purpose,
       file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
     });
+  }
   return documents;
 }

@@ -45,8 +45,9 @@ async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUni
 export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promise<OrderProduction> {
   const order = await client.require(orders, id);
   const units: SealedUnit[] = [];
-  for (const batch of batchesOf(order.units))
+  for (const batch of batchesOf(order.units)) {
     units.push(...(await Promise.all(batch.map((unit) => readSealedUnit(client, unit)))));
+  }
   const ids = distinctIds([...units.map((it) => it.record.job), ...order.jobs]);
   const [version, found] = await Promise.all([
     client.require(designVersions, order.terms.version),
@@ -135,8 +136,9 @@ function deliverySteps(order: Order): readonly ProductionStep[] {
   // Only the financier's steps depend on other records.
   const actions = stepsOf(viewOf({ get: () => undefined }), order).map((it) => it.action);
   const isDisputed = order.status === "DISPUTED";
-  if (actions.includes("deliver") && carrier !== undefined)
+  if (actions.includes("deliver") && carrier !== undefined) {
     return [{ kind: "deliver", by: carrier, isOptional: isDisputed }];
+  }
   if (!actions.includes("receive") && !actions.includes("confirm")) return [];
   return [isDisputed ? { kind: "takeCustody", by: buyer, isOptional: true } : { kind: "receive", by: buyer }];
 }

@@ -56,8 +56,9 @@ export function orderBadge(order: Order): Badge {
   if (isLate(order, Nanos.of(BigInt(Date.now()) * MILLISECOND))) return ["Late", "warning"];
   if (status === "OVERDUE" && shippedAt !== undefined) return ["Receipt not confirmed", "warning"];
   if (status === "SETTLED" && shippedAt === undefined) return ["Ended without shipping", "neutral"];
-  if (status === "SETTLED" && received.length === terms.quantity && dispute === undefined)
+  if (status === "SETTLED" && received.length === terms.quantity && dispute === undefined) {
     return ["Completed", "success"];
+  }
   return (purchase === undefined ? STATUSES : SHOP_ORDER_STATUSES)[status];
 }
 
@@ -87,11 +88,13 @@ async function moneySections(
   const notes = [describeDueDate(terms), ...termNotes];
   const agreedOnly = { title: "Terms", lines: [agreed], notes };
   const paid = await paidOutLines(client, payouts, terms.currency);
-  if (outcome !== undefined)
+  if (outcome !== undefined) {
     return [{ title: `Ended ${formatDeadline(outcome.at)}`, lines: paid, notes: payoutNotes }, agreedOnly];
+  }
   if (ruling !== undefined) return [agreedOnly];
-  if (expected === undefined || order.dispute !== undefined)
+  if (expected === undefined || order.dispute !== undefined) {
     return [{ ...agreedOnly, lines: [agreed, ...(await payoutLines(client, payouts, terms.currency))] }];
+  }
   const pendingNotes = [
     payouts.some((it) => it.purpose === "early refund") &&
       "The early refund is for the units that were not made. It has already been paid.",

@@ -65,7 +65,8 @@ export async function plannedLines(client: TaskClient, terms: Terms, { isMakerKn
 export async function buyerLines(client: TaskClient, terms: Terms): Promise<readonly SummaryLine[]> {
   const { currency } = terms;
   const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
-  const [now, later] = [payouts.filter((it) => !it.isInvoiced), payouts.filter((it) => it.isInvoiced)];
+  const now = payouts.filter((it) => !it.isInvoiced);
+  const later = payouts.filter((it) => it.isInvoiced);
   const invoice = await moneyLine(client, "You owe after settlement", payoutTotal(later), currency);
   return [
     await moneyLine(client, "You pay into escrow", escrowTotal(terms), currency),

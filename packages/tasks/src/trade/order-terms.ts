@@ -49,28 +49,32 @@ export async function checkLimits(client: TaskClient, terms: OrderTerms) {
   const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
   if (typeof paymentPeriod === "bigint") {
     const max = await client.parameter("paymentPeriodMax");
-    if (paymentPeriod === 0n || paymentPeriod > max)
+    if (paymentPeriod === 0n || paymentPeriod > max) {
       throw new InputError(
         `${durationToText(paymentPeriod)} is outside this network's limits`,
         `Choose more than zero and at most ${durationToText(max)}.`,
       );
+    }
   }
   if (window !== undefined) {
-    const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
+    const min = await client.parameter("windowMin");
+    const max = await client.parameter("windowMax");
     const range = `${durationToText(min)} to ${durationToText(max)}`;
-    if (window < min || window > max)
+    if (window < min || window > max) {
       throw new InputError(
         `${durationToText(window)} is outside this network's limits`,
         `Choose from ${range}.`,
       );
+    }
   }
   const penalty = Math.max(lateBpsPerDay ?? 0, lateCapBps ?? 0);
   const maxBps = penalty === 0 ? BPS : await client.parameter("lateBpsMax");
-  if (penalty > maxBps)
+  if (penalty > maxBps) {
     throw new InputError(
       `${formatShare(penalty)} is above this network's limit`,
       `Choose at most ${formatShare(maxBps)}.`,
     );
+  }
 }
 
 export interface Deal {
@@ -113,8 +117,9 @@ export async function completeTerms(
   await checkLimits(client, chosen);
   const terms = await withDefaults(client, chosen, offered);
   const price = deal.unitPrice * deal.quantity;
-  if (!Amount.is(price))
+  if (!Amount.is(price)) {
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
+  }
   const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));
   const chosenBond = chosen.bond === undefined ? undefined : amountOf(chosen.bond);
   // The bond must cover the arbiter's fee, so a small chosen bond lowers the default fee.
@@ -129,17 +134,19 @@ export async function completeTerms(
   await checkArbiterFee(client, arbiterFee, currency);
   const compensation = offered === undefined ? amountOf(DEFAULT_COMPENSATION) : compensationOf(offered);
   const bond = chosenBond ?? Amount.of(compensation + arbiterFee);
-  if (bond < arbiterFee)
+  if (bond < arbiterFee) {
     throw new InputError(
       `the bond of ${await client.money(bond, currency)} does not cover the arbiter's fee of ${await client.money(arbiterFee, currency)}`,
       "Raise the bond, or lower the arbiter's fee.",
       "BOND_TOO_LOW",
     );
+  }
   if (
     terms.inspector === undefined &&
     (terms.requiresInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
-  )
+  ) {
     throw new InputError("these terms need an inspector", "Name the inspector.", "TERMS_INCOMPLETE");
+  }
   return {
     ...terms,
     arbiter: await arbiterFor(client, { ...terms, ...deal }),
@@ -174,7 +181,8 @@ async function withDefaults(client: TaskClient, chosen: OrderTerms, offered: Agr
 }
 
 async function defaultTerms(client: TaskClient) {
-  const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
+  const min = await client.parameter("windowMin");
+  const max = await client.parameter("windowMax");
   const lateBpsMax = await client.parameter("lateBpsMax");
   const review = Duration.of(DEFAULT_REVIEW_DAYS * DAY);
   const atLeastMin = review < min ? min : review;
@@ -210,18 +218,20 @@ export async function currentDues(
   { version: id, currency, kit }: Pick<Terms, "version" | "currency" | "kit">,
 ): Promise<Dues> {
   const version = await client.require(designVersions, id);
-  if (version.status === "RETIRED")
+  if (version.status === "RETIRED") {
     throw new InputError(
       `this ${version.part ? "revision" : "version"} is retired`,
       "Choose a newer one.",
       "WRONG_STATUS",
     );
-  if (version.price > 0 && version.currency !== currency)
+  }
+  if (version.price > 0 && version.currency !== currency) {
     throw new InputError(
       `the design's royalty is in ${version.currency}, not ${currency}`,
       `State the price in ${version.currency}.`,
       "CURRENCY_MISMATCH",
     );
+  }
   const { priceSeq, table } = version;
   const { fee = Amount.of(0), feeSeq } = kit === undefined ? {} : await client.require(kits, kit);
   return { priceSeq, table, kit, fee, feeSeq, fundBps: await client.parameter("fundBps") };

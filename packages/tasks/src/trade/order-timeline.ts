@@ -105,12 +105,14 @@ class TimelineReader {
     this.add(deliveredAt, [undefined, "The order was delivered"]);
     this.add(dispute?.at, [dispute?.by, "disputed the order"]);
     this.add(ruling?.at, [ruling?.by, "ruled on the dispute"]);
-    if (outcome?.kind === "settled")
+    if (outcome?.kind === "settled") {
       this.add(outcome.at, [
         undefined,
         `The order was settled for ${outcome.units} of ${counted(terms.quantity, "unit")}`,
       ]);
-    else this.add(outcome?.at, [undefined, "The order was cancelled"]);
+    } else {
+      this.add(outcome?.at, [undefined, "The order was cancelled"]);
+    }
   }
 
   async addEvidence(disputedAt: Nanos): Promise<void> {
@@ -119,8 +121,9 @@ class TimelineReader {
     for (const [at, name] of [
       [terms.dueAt, "due date"],
       [finalDeadline(terms), "final deadline"],
-    ] as const)
+    ] as const) {
       if (at < deliveredAt) this.add(at, [undefined, `The ${name} passed`]);
+    }
     this.notes.add(
       "Events and warnings come from the node's index. They have no proofs, so a node could add or hide one.",
     );
@@ -137,9 +140,11 @@ class TimelineReader {
     );
     for (const { kind, at, by, part } of facts ?? []) {
       const text = `${FACT_TEXTS[kind]}${part ? `: ${await versionTitle(client, part)}` : ""}`;
-      if (at === undefined)
+      if (at === undefined) {
         this.add(Nanos.of(order.placedAt - 1n), [by, `${text} (at some time before the order)`]);
-      else this.add(at, [by, text]);
+      } else {
+        this.add(at, [by, text]);
+      }
     }
     const { policy, part } = await client.require(designVersions, order.terms.version);
     if (order.licence !== undefined || policy === "open" || part !== undefined) return;
@@ -151,8 +156,13 @@ class TimelineReader {
   private async addDesigns(): Promise<void> {
     const { terms, placedAt, committedAt = placedAt } = this.order;
     const parts = (await this.client.get(subOrders, this.id)) ?? [];
-    for (const id of this.limit([terms.version, ...parts.map((it) => it.version)], HISTORIES_MAX, "designs"))
+    for (const id of this.limit(
+      [terms.version, ...parts.map((it) => it.version)],
+      HISTORIES_MAX,
+      "designs",
+    )) {
       await this.addStanding("vers", id, [undefined, await versionTitle(this.client, id)], committedAt);
+    }
   }
 
   private async addProduction(): Promise<void> {
@@ -199,8 +209,9 @@ class TimelineReader {
       const name = `${codeOf(standard)} certificate of ${goods}`;
       this.add(issuedAt, [issuer, `certified a ${subject.kind} under ${codeOf(standard)}`]);
       this.add(revokedAt, [revokedBy, `revoked the ${name}`]);
-      if (until !== undefined && until < this.client.now())
+      if (until !== undefined && until < this.client.now()) {
         this.add(until, [undefined, `The ${name} expired`]);
+      }
     }
     const used = [...found.map((it) => it.accreditation), ...(await this.lostAccreditations(required))];
     const held = await this.records(accreditations, used, HISTORIES_MAX, "accreditations");
@@ -249,12 +260,14 @@ class TimelineReader {
       noticed.map((it) => it.id),
       RECORDS_MAX,
       "warnings",
-    ))
-      for (const it of noticed.filter((warning) => equalBytes(warning.id, id)))
+    )) {
+      for (const it of noticed.filter((warning) => equalBytes(warning.id, id))) {
         this.add(openedAt, [
           undefined,
           `A ${it.record.startsWith("lot") ? "lot" : "unit"} has a warning. ${describeWarning(it)}`,
         ]);
+      }
+    }
   }
 
   private async addStanding<Kind extends IdKind>(
@@ -263,20 +276,23 @@ class TimelineReader {
     record: Sentence,
     since = 0n,
   ): Promise<void> {
-    for (const { time, event } of await this.history(kind, id))
+    for (const { time, event } of await this.history(kind, id)) {
       if (time >= since) this.add(time, handleEvent(STANDING_EVENTS, event, record));
+    }
   }
 
   private add(at: Nanos | undefined, sentence: Sentence | undefined): void {
-    if (at !== undefined && sentence !== undefined)
+    if (at !== undefined && sentence !== undefined) {
       this.entries.push({ at, who: sentence[0], text: sentence[1] });
+    }
   }
 
   /** The first `max` distinct ids. */
   private limit<K extends Uint8Array>(ids: readonly K[], max: number, plural: string): readonly K[] {
     const distinct = distinctIds(ids);
-    if (distinct.length > max)
+    if (distinct.length > max) {
       this.notes.add(`The timeline covers only ${max} of the ${distinct.length} ${plural}.`);
+    }
     return distinct.slice(0, max);
   }
 
@@ -306,10 +322,11 @@ class TimelineReader {
       return page;
     };
     const events = await this.fromIndex(allItems(read, HISTORY_EVENTS_MAX));
-    if (events.length === HISTORY_EVENTS_MAX)
+    if (events.length === HISTORY_EVENTS_MAX) {
       this.notes.add(
         `The timeline covers only the newest ${HISTORY_EVENTS_MAX} events of ${shortId(kind, id)}.`,
       );
+    }
     return events.toReversed();
   }
 

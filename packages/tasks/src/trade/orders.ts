@@ -157,8 +157,9 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, quantity, configDigest };
   const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
-  if (isTaken && quantity > offer.quantity)
+  if (isTaken && quantity > offer.quantity) {
     throw new InputError("the offer has too few units left", `Order at most ${offer.quantity}.`);
+  }
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
@@ -233,13 +234,14 @@ async function priceOf(client: TaskClient, input: OrderInput): Promise<Price> {
     !equalBytes(offer.maker, input.maker) ||
     !equalBytes(version, input.version) ||
     currency !== input.currency
-  )
+  ) {
     throw new InputError(
       `offer ${shortId("offr", id)} is for another maker, design or currency`,
       "",
       "USAGE",
       { fix: suggest("trade.offer.show", idToText("offr", id)) },
     );
+  }
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
 
@@ -249,12 +251,13 @@ async function onlyOffer(client: TaskClient, { version, maker, quantity }: Order
   const [only] = own;
   if (only !== undefined && own.length === 1) return only.id;
   const name = await participantName(client, maker);
-  if (only !== undefined)
+  if (only !== undefined) {
     throw new InputError(
       `${name} has ${own.length} offers for this design`,
       `Choose one of these offers:\n${await listOffers(client, own)}`,
       "AMBIGUOUS",
     );
+  }
   const others = all.length === 0 ? "" : `\nOther makers offer it:\n${await listOffers(client, all)}`;
   throw new InputError(
     `${name} has no open offer for ${await describeGoods(client, { quantity, version })}, so the price is unknown`,
@@ -316,7 +319,7 @@ export const acceptOrder = task({
   async execute(client, input, run) {
     const { order: id } = input;
     const { status } = await client.require(orders, id);
-    if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept")))
+    if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept"))) {
       await run.submit("accept", async () => {
         const order = await requireOrderFor(client, id, "accept");
         const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.quantity));
@@ -328,6 +331,7 @@ export const acceptOrder = task({
         } else await confirmAcceptance(client, id, order.terms, notes);
         return op("order.accept", { order: id, licence });
       });
+    }
     return { licence: await licenseOrder(client, run, id, input.licence) };
   },
   report: ({ client, input }) => orderReport(client, input.order, "Accepted the order."),
@@ -451,13 +455,14 @@ export const leaveOrder = task({
       const order = await requireOrderFor(client, id, "make");
       const { terms } = order;
       const { arbiterFee, bond, currency } = terms;
-      if (!isPurchase(order))
+      if (!isPurchase(order)) {
         throw new InputError(
           "this order was not placed on a rate card",
           "The buyer must agree to a cancellation.",
           "WRONG_STATUS",
           { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
         );
+      }
       await client.confirm({
         title: `Cancel the order for ${await describeGoods(client, terms)}`,
         lines: [

@@ -55,8 +55,9 @@ export function settlementPayouts(
 
 /** everything that an order paid until it ended, without the bond and reserve that were returned. */
 export function actualPayouts(state: StateView, order: Order, outcome: OrderOutcome): readonly OrderPayout[] {
-  if (outcome.kind === "settled")
+  if (outcome.kind === "settled") {
     return closingPayouts(order, unitPayouts(state, order.terms, outcome.units, outcome), outcome);
+  }
   const inspection = outcome.reason === "agreed" ? order.inspectionEarned : 0;
   return cancellationPayouts(order.terms, inspection);
 }

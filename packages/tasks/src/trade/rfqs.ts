@@ -48,7 +48,8 @@ const DEFAULT_REVEAL_DAYS = 1n;
 /** A default period takes at most this fraction of the time until the due date. */
 const PERIODS_UNTIL_DUE = 4n;
 
-const [BIDDING, BIDDERS] = ["Bidding options", "Limit who may bid"];
+const BIDDING = "Bidding options";
+const BIDDERS = "Limit who may bid";
 const READERS = "Anyone can read it, unless you invite makers by name";
 
 const rfqFields = {
@@ -191,13 +192,15 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
     configuration,
     invited = [],
   } = input;
-  if (isSealed && input.tick !== undefined)
+  if (isSealed && input.tick !== undefined) {
     throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
-  if (!isSealed && input.revealWithin !== undefined)
+  }
+  if (!isSealed && input.revealWithin !== undefined) {
     throw new InputError(
       "open bids are not revealed",
       "Ask for sealed bids, or leave out the time to reveal them.",
     );
+  }
   await checkSubOrder(client, input);
   const buyer = await client.me();
   const deal = { version, currency, quantity, buyer, unitPrice: maxUnitPrice };
@@ -287,13 +290,15 @@ async function periodsOf(client: TaskClient, { isSealed, chooseWithin, ...input 
   const closesIn = client.timeUntil(input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS));
   let revealWithin = Duration.of(0n);
   if (isSealed) {
-    const [min, usual] = [await client.parameter("revealMin"), atMost(DEFAULT_REVEAL_DAYS)];
+    const min = await client.parameter("revealMin");
+    const usual = atMost(DEFAULT_REVEAL_DAYS);
     revealWithin = input.revealWithin ?? (usual < min ? min : usual);
-    if (revealWithin < min)
+    if (revealWithin < min) {
       throw new InputError(
         "the reveal period is too short",
         `Give bidders at least ${durationInWords(min)} to reveal their bids.`,
       );
+    }
   }
   const decidedIn = Duration.of(closesIn + revealWithin + (chooseWithin ?? 0n));
   if (decidedIn < dueIn) return { closesIn, revealWithin };
@@ -348,8 +353,9 @@ export const chooseBid = task({
     const receipt = await run.submitOnly(async () => {
       const rfq = await client.require(rfqs, id);
       await requireActingAs(client, [rfq.buyer], "choose a bid");
-      if (rfq.chooseBy === undefined)
+      if (rfq.chooseBy === undefined) {
         throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
+      }
       requireRfqStatus(id, rfq, "CHOOSING");
       // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
       for (const bid of rfq.bids) await client.require(bids, bid);
@@ -357,8 +363,9 @@ export const chooseBid = task({
         ({ record }) =>
           record.status === "STANDING" && (maker === undefined || equalBytes(record.bidder, maker)),
       );
-      if (bid?.record.quote === undefined)
+      if (bid?.record.quote === undefined) {
         throw new InputError("that maker has no standing bid", "", "NOT_FOUND", show);
+      }
       const terms = termsOfBid(rfq, bid.record, bid.record.quote);
       const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
       await client.confirm({
@@ -374,13 +381,14 @@ export const chooseBid = task({
     });
     const order = receipt.eventsOf("order.placed")[0]?.order;
     if (order !== undefined) return { order };
-    if (receipt.eventsOf("rfq.statusChanged").some((it) => it.status === "CANCELLED"))
+    if (receipt.eventsOf("rfq.statusChanged").some((it) => it.status === "CANCELLED")) {
       throw new InputError(
         "the RFQ was cancelled, because you or an affiliate stopped the bid's licence",
         "The bidders share your deposit. Create a new request.",
         "BID_DROPPED",
         show,
       );
+    }
     throw new InputError(
       "the bid was dropped, because its maker can no longer take the order",
       "Choose another.",

@@ -58,12 +58,10 @@ function term<V>(section: string, flag: string, value: Field<V>): Field<V | unde
   return value.flag(flag).under(section).optional();
 }
 
-const [CHECKS, DELIVERY, PAYMENT, DISPUTES] = [
-  "Inspection and seals",
-  "Delivery",
-  "Payment",
-  "Arbiters and law",
-];
+const CHECKS = "Inspection and seals";
+const DELIVERY = "Delivery";
+const PAYMENT = "Payment";
+const DISPUTES = "Arbiters and law";
 
 export const TERM_FIELDS = {
   inspector: term(

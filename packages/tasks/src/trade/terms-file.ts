@@ -128,8 +128,9 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
     }
     if (key in terms) throw invalidFile(`${line}: Map keys must be unique`);
     const items = itemsOfNode(value, term.isList === true);
-    if (items === undefined)
+    if (items === undefined) {
       throw new InputError(`${source}: expected a value`, `For example, "${key}: ${term.example}".`);
+    }
     terms[key] = { items, source };
   }
   return terms;

@@ -25,14 +25,16 @@ const GTIN_FIELD = new Field<string>(
 );
 
 async function requireRightToAssign(client: TaskClient, gtin: string): Promise<void> {
-  const [brand, manufacturer] = [(await findCompanyPrefix(client, gtin))?.holder, await client.me()];
-  if (brand === undefined)
+  const brand = (await findCompanyPrefix(client, gtin))?.holder;
+  const manufacturer = await client.me();
+  if (brand === undefined) {
     throw new InputError(
       `GTIN ${gtin} is not under a confirmed company prefix`,
       "A registrar can confirm one.",
       "PREFIX_UNCONFIRMED",
       { fix: { ...suggest("unit.gtin.confirm-prefix"), by: "A registrar" } },
     );
+  }
   if (equalBytes(brand, manufacturer)) return;
   if ((await client.get(gtinAuthorizations, { brand, gtin, manufacturer })) !== undefined) return;
   const [brandName, name] = await Promise.all([brand, manufacturer].map((it) => participantName(client, it)));
@@ -85,12 +87,13 @@ async function unitsOfJob(client: TaskClient, job: Id<"job">): Promise<readonly 
     idToText("job", job),
     (it) => equalBytes(it.job, job) && it.status !== "SCRAPPED" && it.status !== "RETIRED",
   );
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new InputError(
       `job ${shortId("job", job)} has no units that you can read`,
       "Its maker must finish the job first. Name units that you have sold by their serial numbers.",
       "NOT_FOUND",
     );
+  }
   const { compare } = new Intl.Collator("en", { numeric: true });
   return found.toSorted((a, b) => compare(a.record.serial, b.record.serial)).map((it) => it.id);
 }
@@ -104,15 +107,17 @@ function alreadyAssigned(id: string, gtin: string, number: string, fix: Suggesti
 
 async function planUnit(client: TaskClient, gtin: string, unit: Id<"unit">, chosen: string | undefined) {
   const current = await unitGtin(client, unit);
-  if (current?.gtin === gtin && current.serial === (chosen ?? current.serial))
+  if (current?.gtin === gtin && current.serial === (chosen ?? current.serial)) {
     return { unit, serial: current.serial, isAssigned: true };
-  if (current !== undefined)
+  }
+  if (current !== undefined) {
     throw alreadyAssigned(
       shortId("unit", unit),
       current.gtin,
       current.serial,
       suggest("unit.gtin.unassign", idToText("unit", unit)),
     );
+  }
   const serial = chosen ?? (await client.require(namedUnits, unit)).serial;
   requireGs1Text("serial number", serial);
   return { unit, serial, isAssigned: false };
@@ -153,18 +158,21 @@ export const assignUnitGtins = task({
   },
   async execute(client, input, run) {
     const { gtin, job, serial: first } = input;
-    if ([input.units, job, input.order].filter((it) => it !== undefined).length !== 1)
+    if ([input.units, job, input.order].filter((it) => it !== undefined).length !== 1) {
       throw new InputError("name the units, their job or their order", "Give exactly one of them.");
+    }
     const ids = job === undefined ? await selectedUnits(client, input, run) : await unitsOfJob(client, job);
     await requireRightToAssign(client, gtin);
     const planned: Awaited<ReturnType<typeof planUnit>>[] = [];
-    for (const [at, unit] of ids.entries())
+    for (const [at, unit] of ids.entries()) {
       planned.push(await planUnit(client, gtin, unit, first && serialAfter(first, at)));
+    }
     for (const batch of batchesOf(planned, JOB_UNITS_MAX)) {
       const step = `assign ${batch.map((it) => it.serial).join(" ")}`;
       const missing = batch.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));
-      if (missing.length > 0 || (await run.isSigned(step)))
+      if (missing.length > 0 || (await run.isSigned(step))) {
         await run.submit(step, () => op("gtin.assignUnits", { gtin, units: missing }));
+      }
     }
     return { gtin, serials: planned.map((it) => it.serial) };
   },

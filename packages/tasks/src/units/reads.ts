@@ -16,7 +16,8 @@ import { suggest } from "../runtime/task.ts";
 /** 8 and 12 digits can be a prefix or a GTIN, so both are tried. */
 async function findPrefix(client: TaskClient, text: string) {
   if (!isCompanyPrefix(text)) return await findCompanyPrefix(client, parseGtin(text));
-  const [record, gtin] = [await client.get(companyPrefixes, text), normalizeGtin(text)];
+  const record = await client.get(companyPrefixes, text);
+  const gtin = normalizeGtin(text);
   if (record !== undefined) return { prefix: text, ...record };
   return gtin === undefined ? undefined : await findCompanyPrefix(client, gtin);
 }

@@ -42,11 +42,13 @@ export const scanSeal = task({
       // A chip with another UID is challenged too, so that a fake gets the same result as every other wrong chip.
       return await checkSeal(client, { seal: found.seal, chip: chip ?? chipOf(found, await client.chips()) });
     }
-    if (chip === undefined)
+    if (chip === undefined) {
       throw new InputError("nothing to scan", "Give a unit's serial number, or a chip.");
+    }
     const seal = await findSealOfChip(client, chip);
-    if (seal === undefined)
+    if (seal === undefined) {
       throw new InputError("this chip is not a registered seal", NOT_GENUINE_ADVICE, "NOT_GENUINE");
+    }
     return await checkSeal(client, { seal, chip });
   },
   report: ({ result }) => ({
@@ -56,12 +58,13 @@ export const scanSeal = task({
 });
 
 function failureOf({ result, reasons, furtherSeal, unit }: Authenticity): InputError {
-  if (result === "genuine" && furtherSeal !== undefined)
+  if (result === "genuine" && furtherSeal !== undefined) {
     return new InputError(
       "this seal does not identify the unit",
       describeFurtherSeal(furtherSeal),
       "NOT_GENUINE",
     );
+  }
   const advice = [...reasons.map((it) => it.message), NOT_GENUINE_ADVICE].join(" ");
   const fix = unit && suggest("unit.verify", idToText("unit", unit));
   return new InputError(`the result is "${result}"`, advice, "NOT_GENUINE", { fix });

@@ -84,12 +84,13 @@ export const createCodes = task({
     }
     // A refusal of a later batch would withhold the codes that earlier batches registered.
     if (!(await run.isSigned("codes 0"))) for (const unit of ids) await requireCodable(client, unit);
-    for (const [at, batch] of batchesOf(issued).entries())
+    for (const [at, batch] of batchesOf(issued).entries()) {
       await run.submit(`codes ${at}`, () =>
         batch.map(({ unit, code }) =>
           op("code.register", { unit, key: signerOfCode(client.light.chain, unit, code).publicKey }),
         ),
       );
+    }
     return issued;
   },
   report: "Registered the codes.",
@@ -101,14 +102,16 @@ async function requireCodable(client: TaskClient, id: Id<"unit">): Promise<void>
     client.get(scratchCodes, id),
   ]);
   await requireActingAs(client, [maker], `issue a code for ${serial}`);
-  if (code !== undefined)
+  if (code !== undefined) {
     throw new InputError(`${serial} already has a code`, "A unit can only ever have one.", "DUPLICATE");
-  if (![owner, custodian].every((it) => it !== undefined && equalBytes(it, maker)))
+  }
+  if (![owner, custodian].every((it) => it !== undefined && equalBytes(it, maker))) {
     throw new InputError(
       `${serial} has left its maker`,
       "Issue codes before selling or installing units.",
       "WRONG_STATUS",
     );
+  }
 }
 
 export interface CodeInput extends Pick<IssuedCode, "unit" | "code"> {
@@ -157,7 +160,8 @@ export const checkCode = task({
     country: field.text("Country", "Where you are, such as DE. The maker sees it").optional(),
   },
   async execute(client, input, run): Promise<CodeCheck> {
-    const [{ unit }, use] = [input, await relayUse(client, input, run)];
+    const { unit } = input;
+    const use = await relayUse(client, input, run);
     if (use.result === "wrong code") return { ...use, unit, warnings: [] };
     const { reasons } = await verifyAuthenticity(client.light, { unit });
     return { ...use, unit, warnings: reasons.filter((it) => it.code !== "NO_SEAL") };
@@ -183,13 +187,15 @@ async function relayUse(client: TaskClient, input: CodeInput, run: Run): Promise
       "NOT_FOUND",
     );
   }
-  if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key))
+  if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key)) {
     return { result: "wrong code", firstUsedAt: undefined };
+  }
   const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
-  if (before.firstUse === undefined || (await run.isSigned("code.use")))
+  if (before.firstUse === undefined || (await run.isSigned("code.use"))) {
     await run
       .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
       .catch(ignoreLostRace);
+  }
   const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
   if (firstUse === undefined) throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
   return {
@@ -216,13 +222,15 @@ export const assignMarket = task({
   },
   async execute(client, input, run) {
     const market = input.market.toUpperCase().replaceAll(" ", "");
-    if (!/^[A-Z]{2}(?:,[A-Z]{2})*$/.test(market))
+    if (!/^[A-Z]{2}(?:,[A-Z]{2})*$/.test(market)) {
       throw new InputError(
         `${JSON.stringify(input.market)} is not a market`,
         "Use EU or two-letter country codes, separated by commas, such as US,CA.",
       );
-    for (const [at, batch] of batchesOf(await selectedUnits(client, input, run)).entries())
+    }
+    for (const [at, batch] of batchesOf(await selectedUnits(client, input, run)).entries()) {
       await run.submit(`market ${at}`, () => batch.map((unit) => op("unit.assignMarket", { unit, market })));
+    }
   },
   report: ({ shown }) => ({
     message: `Assigned the market ${shown.market}.`,

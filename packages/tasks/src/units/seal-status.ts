@@ -53,8 +53,9 @@ export const reportSeal = task({
       const { issuer, unit } = await requireSeal(client, seal, "ACTIVE");
       const isBonded = unit !== undefined && (await holdsOrBuys(client, unit));
       const title = `Report seal ${shortId("seal", seal)} as suspect`;
-      if (!isBonded) await client.confirm({ title, lines: [], notes: [ISSUER_NOTE] });
-      else
+      if (!isBonded) {
+        await client.confirm({ title, lines: [], notes: [ISSUER_NOTE] });
+      } else {
         await client.confirm({
           title,
           lines: [
@@ -62,6 +63,7 @@ export const reportSeal = task({
           ],
           notes: ["You lose the bond only if an arbiter finds that the seal is genuine."],
         });
+      }
       const arbiters = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
       return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };
     }),

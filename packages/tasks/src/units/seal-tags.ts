@@ -86,12 +86,13 @@ export const attachTag = task({
   async execute(client, { uid, unit, slot }, run) {
     const seal = await client.get(sealUids, uid).catch(ignoreDenial);
     const name = `tag ${bytesToHex(uid).toUpperCase()}`;
-    if (seal === undefined)
+    if (seal === undefined) {
       throw new InputError(
         `${name} is not registered`,
         "A seal issuer must register it for you first.",
         "NOT_FOUND",
       );
+    }
     await run.submitOnly(async () => {
       const { status } = await client.require(namedSeals, seal);
       requireStatus(name, status, ["PROVISIONED"], "A tag can be attached only once. Use another tag.");
@@ -124,12 +125,13 @@ async function tapOf({ tap: url, seal }: Values<typeof TAP_FIELDS>): Promise<Sea
 async function unitOfSeal(client: TaskClient, seal: Id<"seal">, expected: "BOUND" | "ACTIVE") {
   const record = await client.get(publicSeals, seal);
   const name = shortId("seal", seal);
-  if (record?.unit === undefined)
+  if (record?.unit === undefined) {
     throw new InputError(
       `seal ${name} is not attached to a unit`,
       "Do not accept the item as genuine.",
       "NOT_FOUND",
     );
+  }
   const advice =
     record.status === "BOUND"
       ? "Activate it with this tap, then tap the tag again."
@@ -145,8 +147,9 @@ async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpo
   const signature = await signer.sign(tapDigest(client.chainId, seal, statement));
   const requester = { participant: await client.me(), signature };
   const outcome = await submitTap(client, seal, { ...statement, requester });
-  if (outcome.kind === "replayed")
+  if (outcome.kind === "replayed") {
     throw new InputError("this tap URL has been used before", "Tap the tag again.", "TAP_REPLAYED");
+  }
   const status = (await client.get(publicSeals, seal))?.status;
   if (outcome.kind === "attested" && status === "ACTIVE") return;
   // The ledger records an open tamper loop as a successful transaction.
@@ -201,16 +204,18 @@ export const receiveByTap = task({
     const tap = await tapOf(input);
     const unit = await unitOfSeal(client, tap.seal, "ACTIVE");
     const { order: id, serial } = await client.require(units, unit);
-    if (id === undefined)
+    if (id === undefined) {
       throw new InputError(`${serial} has no order`, "There is no receipt to confirm.", "NOT_FOUND");
+    }
     const order = await requireOrderFor(client, id, "receive", "confirm");
-    if (!order.received.some((it) => equalBytes(it, unit)))
+    if (!order.received.some((it) => equalBytes(it, unit))) {
       throw new InputError(
         `you have not accepted custody of ${serial}`,
         "Check the tag with a tap first. Then take custody only, and tap again.",
         "NOT_RECEIVED",
         { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
       );
+    }
     const prove = () => submitSignedTap(client, tap, { kind: "receive", order: id }).catch(adviseDispute(id));
     if (!((await canAct(client, order, "confirm")) && (await isLastSeal(client, order, tap.seal)))) {
       await prove();

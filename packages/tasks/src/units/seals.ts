@@ -142,15 +142,17 @@ export const attachSeals = task({
     );
     let kept = 0;
     for (const [at, batch] of batchesOf(all).entries()) {
-      const [step, due] = [`attach ${at}`, bindings.filter((it) => batch.includes(it.unit))];
+      const step = `attach ${at}`;
+      const due = bindings.filter((it) => batch.includes(it.unit));
       const isSigned = await run.isSigned(step);
       if (!isSigned) kept += batch.length - due.length;
-      if (isSigned || due.length > 0)
+      if (isSigned || due.length > 0) {
         await run.submit(step, () =>
           Promise.all(
             due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot })),
           ),
         );
+      }
     }
     if (kept > 0) client.warn(`Units that already have a seal in the slot "${slot}" keep it: ${kept}.`);
     const seals: Id<"seal">[] = [];
@@ -208,11 +210,14 @@ export const activateSeals = task({
     const { chips = await client.chips() } = input;
     const ids = await selectedUnits(client, input, run);
     const found = await sealsOnUnits(client, ids);
-    for (const { record, serial } of found)
-      if (record.profile === "attested" && record.status === "BOUND")
+    for (const { record, serial } of found) {
+      if (record.profile === "attested" && record.status === "BOUND") {
         client.warn(`The seal of ${serial} is an NFC tag. Activate it with a tap.`);
-    if (found.length === 0)
+      }
+    }
+    if (found.length === 0) {
       throw new InputError("there is no seal to activate", "The owner must attach seals first.", "NOT_FOUND");
+    }
     const seals = await scanSeals(client, run, { units: ids, purpose: { kind: "activate" }, chips }).catch(
       (error: unknown) => {
         if (!(error instanceof TransactionError) || !ACTIVATOR_CODES.includes(error.code)) throw error;

@@ -60,10 +60,11 @@ export const transferUnit = task({
       const [what, terms] = [only ?? "both", transferTerms(client, input)] as const;
       const isSale = what !== "custody" || terms.price !== undefined;
       const { serial, offer } = await (isSale ? requireLive(client, unit) : client.require(units, unit));
-      if (offer !== undefined && offer.until > client.now())
+      if (offer !== undefined && offer.until > client.now()) {
         throw new InputError(`${serial} is already offered`, "Cancel that offer first.", "WRONG_STATUS", {
           fix: suggest("unit.cancel-transfer", idToText("unit", unit)),
         });
+      }
       const coreCharge = coreDeposit?.amount ? { ...coreDeposit, term } : undefined;
       return op("unit.offer", { unit, what, ...terms, coreCharge });
     }),
@@ -91,12 +92,13 @@ export const acceptUnit = task({
     run.submitOnly(async () => {
       const { serial, offer, owner, custodian, partChanges = 0 } = await client.require(units, unit);
       const seller = offer?.what === "custody" ? custodian : owner;
-      if (offer === undefined || seller === undefined)
+      if (offer === undefined || seller === undefined) {
         throw new InputError(
           `${serial} is not offered`,
           "Ask its owner to transfer it to you.",
           "WRONG_STATUS",
         );
+      }
       const { what, price, coreCharge } = offer;
       const retry = suggest("unit.accept", idToText("unit", unit));
       const acknowledged =

@@ -73,7 +73,8 @@ export function metricFormat(figures: Figures, metric: Metric, unit: string) {
 /** First-pass yield: the share of production that was not scrap and has not failed an inspection. */
 export function yieldOf(dashboard: Dashboard, unit: string) {
   const made = daysOf(dashboard, "made", unit);
-  const [scrapped, rejected] = [daysOf(dashboard, "scrapped", unit), daysOf(dashboard, "rejected", unit)];
+  const scrapped = daysOf(dashboard, "scrapped", unit);
+  const rejected = daysOf(dashboard, "rejected", unit);
   const days = Array.from({ length: Math.max(made.length, scrapped.length) }, (_, at) => ({
     good: Math.max(0, (made[at] ?? 0) - (rejected[at] ?? 0)),
     started: (made[at] ?? 0) + (scrapped[at] ?? 0),

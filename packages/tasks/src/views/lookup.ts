@@ -57,8 +57,9 @@ async function byHashOrKey(client: TaskClient, bytes: Uint8Array): Promise<reado
     api.transaction(txid, { signal }).then(() => [{ kind: "transaction", txid }]),
   );
   if (found.length > 0) return found;
-  if ((await api.call(listValidators, { signal })).items.some((it) => equalBytes(it.key, bytes)))
+  if ((await api.call(listValidators, { signal })).items.some((it) => equalBytes(it.key, bytes))) {
     return [{ kind: "validator", key: bytes }];
+  }
   return await orNothing(client.holderOf(bytes).then((it) => (it ? [record(idToText("acct", it))] : [])));
 }
 

@@ -94,8 +94,9 @@ export async function describeEvent(client: TaskClient, event: Named, of: string
   const parties: string[] = [];
   for (const [name, word] of Object.entries(PARTY_WORDS)) {
     const party = entityOfId(`${fields[name]}`);
-    if (party?.kind === "acct")
+    if (party?.kind === "acct") {
       parties.push(`${word} ${await participantName(client, toId("acct", party.id))}`);
+    }
   }
   const { amount, currency, verdict, status } = fields;
   const details = [

@@ -36,8 +36,9 @@ export async function readTransactionDetails(
   options: CallOptions = {},
 ): Promise<TransactionDetails> {
   const { transaction: signed, status, height, timestamps, failure } = await api.transaction(txid, options);
-  if (signed !== undefined && !equalBytes(light.chain.hasher.sha256(encode(signedEnvelope, signed)), txid))
+  if (signed !== undefined && !equalBytes(light.chain.hasher.sha256(encode(signedEnvelope, signed)), txid)) {
     throw light.unproven("the signed transaction does not match its txid");
+  }
   const claimed = { status, timestamps, failure };
   const isOutsideBlocks = status === "received" || (status === "expired" && height === undefined);
   if (isOutsideBlocks) return { signed, receipt: undefined, claimed };

@@ -275,7 +275,7 @@ taskStories("purchasing", {
     await story.example(purchasing.offerDelivery, { "--to max": "--to max --acknowledge-warnings" });
     expect(await run("shipment show DN-71")).toMatch(/10pcs +2pcs +8pcs/);
     const listed: string[] = [];
-    for (let cursor: string | undefined = ""; cursor !== undefined; ) {
+    for (let cursor: string | undefined = ""; cursor !== undefined;) {
       const page = await purchasing.listShipments(mia, { limit: 2, cursor: cursor || undefined });
       listed.push(...page.items.map((it) => `${it.reference} ${it.status}`));
       cursor = page.next;

@@ -116,7 +116,8 @@ function Menu({ me, connection }: { readonly me: Me; readonly connection: Connec
 }
 
 export function AccountMenu() {
-  const [me, connection] = [useMe(), useConnection()];
+  const me = useMe();
+  const connection = useConnection();
   return (
     <div class="account-controls">
       {devnetParticipants.value.length > 0 && <DevnetSwitcher />}

@@ -57,14 +57,16 @@ const visitor = computed(() => anonymousClient(currentChain()));
 const chosenWorkplace = signal<Workplace | undefined>(undefined);
 
 const workplace = computed((): Workplace | undefined => {
-  const [own, chosen] = [connection.value, chosenWorkplace.value];
+  const own = connection.value;
+  const chosen = chosenWorkplace.value;
   if (own?.key.kind === "device") return { company: own, roles: own.key.roles, member: own.key.account };
   return own !== undefined && chosen !== undefined && equalBytes(chosen.member, own.id) ? chosen : undefined;
 });
 
 /** I-19: a staff member keeps its own key and session, and reads and signs for the company. */
 const acting = computed((): Connection | undefined => {
-  const [own, company] = [connection.value, workplace.value?.company];
+  const own = connection.value;
+  const company = workplace.value?.company;
   if (own === undefined || company === undefined || company === own) return own;
   return { ...own, ...company, client: new TaskClient({ ...own.client.options, for: company.id }) };
 });
@@ -216,8 +218,9 @@ export function switchTo(next: Connection | undefined): void {
   if (next === undefined && connection.peek() !== undefined) void deleteCheckout();
   localStorage.setItem(ACTING_AS, key?.kind === "devnet" ? key.name : "");
   // A test participant leaves the user's own key signed in for other tabs.
-  if (key?.kind !== "devnet")
+  if (key?.kind !== "devnet") {
     localStorage.setItem(SIGNED_IN_AS, key?.kind === "device" ? DEVICE : (key?.file.publicKey ?? ""));
+  }
   stopWorking();
   connection.value = next;
 }
@@ -226,8 +229,9 @@ export function switchTo(next: Connection | undefined): void {
 export async function actAs(name: string): Promise<void> {
   const key = devnetKey(name);
   const next = key && (await connect(key));
-  if (key !== undefined && next === undefined && isInChannel())
+  if (key !== undefined && next === undefined && isInChannel()) {
     showToast(`${name} has no access to ${chainText(currentChain())}.`, "warning");
+  }
   switchTo(next);
 }
 

@@ -85,13 +85,14 @@ export function reportInterruptedAction(): void {
 const loadOperations = () => import("@touchmark/tasks/internal/operations");
 
 function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | undefined): TaskKeys {
-  if (key.kind !== "stored")
+  if (key.kind !== "stored") {
     return {
       unlocked: key.signer,
       methods: undefined,
       unlock: async () => key.signer,
       session: async () => undefined,
     };
+  }
   const locked = storedKey(key.file.publicKey) ?? key;
   return {
     unlocked,
@@ -142,8 +143,9 @@ class Task {
 
   private progress(progress: Progress): void {
     // A parallel upload must not replace an open review.
-    if (!this.isAsking && !this.stopped.signal.aborted)
+    if (!this.isAsking && !this.stopped.signal.aborted) {
       this.show({ kind: "working", progress, stop: () => this.stopped.abort() });
+    }
   }
 
   private async ask(review: Review, { chain, client }: Connection): Promise<boolean> {
@@ -221,10 +223,11 @@ class Task {
       const client = this.newClient(connection, signer);
       const result = await work(client);
       // OP-2: pages read without the participant's key. If this fails, they offer to unlock the names.
-      if (signer.participantKey !== undefined && connection.key.kind === "stored")
+      if (signer.participantKey !== undefined && connection.key.kind === "stored") {
         await import("@touchmark/tasks/internal/files")
           .then((it) => it.keepPartnerKeys(client))
           .catch(() => undefined);
+      }
       return result;
     };
     this.progress({ message: "Preparing" });
@@ -233,8 +236,9 @@ class Task {
       // The lock is named after the key, which is the same on every chain that the task may use.
       const lock = `touchmark.task ${bytesToHex(connection.record.key)}`;
       const { held = [] } = await navigator.locks.query();
-      if (held.some((it) => it.name === lock))
+      if (held.some((it) => it.name === lock)) {
         this.progress({ message: "Waiting for a task in another tab" });
+      }
       return await navigator.locks.request(lock, { signal: this.stopped.signal }, start);
     } catch (error) {
       const explained = this.explain(error);
@@ -250,8 +254,9 @@ class Task {
   private explain(error: unknown): unknown {
     const isStopped = this.stopped.signal.aborted;
     const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code === "OUTCOME_PENDING")
+    if (code === "OUTCOME_PENDING") {
       return new InputError("the network has not confirmed the last step yet", HOW_TO_RESUME, code);
+    }
     if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") {
       const advice = `The last step may still take effect. ${HOW_TO_RESUME} A business can request higher limits under Account and security.`;
       return new InputError(error.message.replace(`: ${error.subject}`, ""), advice, error.code);
@@ -280,8 +285,9 @@ export async function runAction<T>(
     connection === undefined ? "you" : (connection.record.name ?? ownNameOf(connection)),
   );
   try {
-    if (connection === undefined)
+    if (connection === undefined) {
       throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");
+    }
     const result = await task.run(connection, run, unlocked);
     const message = await withRecordNames(
       connection.client,
@@ -299,8 +305,9 @@ export async function runAction<T>(
       onRequested?.();
     } else if (!task.hasSigned && onError?.(error)) closeAction();
     else {
-      if (connection && (error instanceof InputError || error instanceof TransactionError))
+      if (connection && (error instanceof InputError || error instanceof TransactionError)) {
         await addNames(connection, error);
+      }
       task.show({ kind: "failed", error });
     }
   }

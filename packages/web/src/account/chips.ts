@@ -37,7 +37,8 @@ async function changeChip(
 
 /** Deletes this browser's copy if another browser has restored the chip since. */
 async function dropIfMoved(uid: string): Promise<boolean> {
-  const [store, backup] = [await equipmentStore(), await chipBackup(uid)];
+  const store = await equipmentStore();
+  const backup = await chipBackup(uid);
   const stored = await store.get("chips", uid);
   const hasMoved = backup !== undefined && stored !== undefined && backup.arrivedAt > stored.arrivedAt;
   if (hasMoved) await store.delete("chips", uid);
@@ -121,24 +122,27 @@ export async function restoreChips(client: TaskClient): Promise<void> {
       outdated.push(backup.record.uid);
     });
   }
-  if (outdated.length > 0)
+  if (outdated.length > 0) {
     throw new InputError(
       `these backups are older than the last scan of their seals, and were not restored: ${outdated.join(", ")}`,
       "Another copy is in use, or this node has served an old backup. All other chips were restored.",
       "NOT_GENUINE",
     );
+  }
 }
 
 export async function loadChipFile(client: TaskClient, file: File): Promise<void> {
   const loaded = file.size > CHIP_FILE_BYTES_MAX ? undefined : parseChipRecord(await file.text());
   const uid = loaded && hexToBytes(loaded.uid);
-  if (loaded === undefined || uid === undefined)
+  if (loaded === undefined || uid === undefined) {
     throw new InputError(`${file.name} is not a chip file`, "Choose the JSON file that came with the seal.");
-  if (isDevnet() && (await devnetChips()).some((it) => equalBytes(it.uid, uid)))
+  }
+  if (isDevnet() && (await devnetChips()).some((it) => equalBytes(it.uid, uid))) {
     throw new InputError(
       `the devnet already has chip ${loaded.uid}`,
       "You can use it without loading it. A second copy would look like a clone.",
     );
+  }
   await admitChip(client, loaded, await chipBackup(loaded.uid));
 }
 

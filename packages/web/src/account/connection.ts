@@ -65,8 +65,9 @@ export async function findHolder(client: TaskClient, publicKey: Uint8Array): Pro
   const use = await client.get(keys, publicKey);
   if (use === undefined) return undefined;
   const record = use.kind === "participant" ? await client.require(participants, use.id) : undefined;
-  if (use.kind === "participant" && record !== undefined && equalBytes(record.key, publicKey))
+  if (use.kind === "participant" && record !== undefined && equalBytes(record.key, publicKey)) {
     return { id: use.id, record };
+  }
   throw new InputError(
     "this is not the current key of a participant",
     "It has been replaced, or it is a machine, session or recovery key. Use the participant's current key.",
@@ -97,8 +98,9 @@ function keptPartnerKeys(publicKey: string, chain: Chain): TaskClient["options"]
       const stored = storedKey(publicKey);
       const { session, partnerKeys } = signInOf(stored, chain);
       // A read that ends after the sign-out must not store the key again.
-      if (stored && session)
+      if (stored && session) {
         await updateSignIn(stored, chain, { partnerKeys: { ...partnerKeys, [company]: secret } });
+      }
     },
   };
 }

@@ -32,7 +32,8 @@ function secretName(publicKey: Uint8Array): string {
 }
 
 async function storeKey(secret: SecretKey): Promise<AsyncSigner> {
-  const [key, client] = [await importWebCryptoKey(secret), currentClient()];
+  const key = await importWebCryptoKey(secret);
+  const client = currentClient();
   if (await canSaveSecrets(client)) await saveSecret(client, secretName(key.publicKey), secret.bytes);
   const transaction = (await equipmentStore()).transaction("machineKeys", "readwrite", DURABLE);
   await Promise.all([transaction.store.put(key, bytesToHex(key.publicKey)), transaction.done]);
@@ -73,11 +74,13 @@ export async function loadMachineKey(
   passphrase: string,
 ): Promise<void> {
   const parsed = file.size > KEY_FILE_BYTES_MAX ? undefined : parseKeyFile(await file.text());
-  if (parsed === undefined || !equalBytes(publicKeyOfFile(parsed), key))
+  if (parsed === undefined || !equalBytes(publicKeyOfFile(parsed), key)) {
     throw new InputError(`this is not the key file of ${serial}`, "Choose the machine's current key file.");
+  }
   const secret = await decryptKeyFile(parsed, passphrase);
-  if (typeof secret === "string")
+  if (typeof secret === "string") {
     throw new InputError("cannot decrypt the key file", "The passphrase is wrong, or the file was modified.");
+  }
   await storeKey(secret);
 }
 

@@ -10,8 +10,9 @@ export async function keepMessageKey(client: TaskClient, { key, chain }: Connect
     "@touchmark/tasks/internal/messages"
   );
   const stored = key.kind === "stored" ? storedKey(key.file.publicKey) : undefined;
-  if (stored !== undefined)
+  if (stored !== undefined) {
     await updateSignIn(stored, chain, { messageSecret: await unlockMessageSecret(client) });
+  }
   try {
     await setUpMessages(client, {});
     await shareOrderKeys(client);

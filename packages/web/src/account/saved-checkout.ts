@@ -25,8 +25,9 @@ export async function readCheckout(): Promise<Checkout | undefined> {
 export async function watchCheckout(): Promise<void> {
   otherTabs.onmessage = readCheckout;
   const stored = await readCheckout();
-  if (stored !== undefined && Date.now() - stored.startedAt > ABANDONED_AFTER_DAYS * MS_PER_DAY)
+  if (stored !== undefined && Date.now() - stored.startedAt > ABANDONED_AFTER_DAYS * MS_PER_DAY) {
     await deleteCheckout();
+  }
 }
 
 /** Replaces any earlier checkout. The file is stored separately, so that typing does not write it again. */

@@ -81,8 +81,9 @@ export async function signIn(
 ): Promise<void> {
   const key = { kind: "stored", file: stored.file } as const;
   const connection = await connect(key, currentChain(), unlocked);
-  if (connection === undefined)
+  if (connection === undefined) {
     throw new InputError("this key is not registered yet", "Ask a registrar to approve your application.");
+  }
   const run = async (client: TaskClient) => {
     // Without a session to grant, nothing else would ask for the passphrase.
     if (limits === undefined) await client.signer();
@@ -99,8 +100,9 @@ export async function signIn(
     }
     await keepMessageKey(client, connection);
     // The first sign-in after a sign-up. Later ones leave the user's choice alone.
-    if (stored.waitsFor !== undefined && connection.chain.channel === undefined)
+    if (stored.waitsFor !== undefined && connection.chain.channel === undefined) {
       await enableNotifications(client, {});
+    }
     await revokeStoredSession(client, stored);
     await updateSignIn(stored, connection.chain, { session, participant: idToText("acct", connection.id) });
     if (connection.chain.channel === undefined) await updateKey(stored, { waitsFor: undefined });

@@ -51,9 +51,11 @@ export async function finishSignOn(
 ): Promise<{ readonly key: AccountKey; readonly next: string }> {
   const db = await database();
   const attempt = await db.get("signOnAttempt", "current");
-  if (attempt === undefined)
+  if (attempt === undefined) {
     throw new InputError("this sign-in was not started in this browser", "Sign in again.");
-  const [{ key, next }, { chain }] = [attempt, anonymousClient(servedChain()).light];
+  }
+  const { key, next } = attempt;
+  const { chain } = anonymousClient(servedChain()).light;
   const signer = webCryptoSigner(key);
   const proof = await signer.sign(possessionDigest(chain, "device", key.publicKey, company()));
   return await navigator.locks.request(LOCK, async () => {

@@ -17,8 +17,9 @@ async function removeAbandoned(owner: string): Promise<void> {
   const db = await database();
   for (const [, name, index] of await db.getAllKeys("chunks", startingWith(owner))) {
     const first = index === 0 ? await db.get("chunks", [owner, name, index]) : undefined;
-    if (first !== undefined && first.savedAt < Date.now() - ABANDONED_AFTER_MS)
+    if (first !== undefined && first.savedAt < Date.now() - ABANDONED_AFTER_MS) {
       await db.delete("chunks", startingWith(owner, name));
+    }
   }
 }
 

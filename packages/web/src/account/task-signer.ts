@@ -108,16 +108,18 @@ export class TaskSigner {
     if (signer !== undefined) return { signedBy: "machine", signer };
     if (this.participantKey !== undefined) return { signedBy: "participant" };
     if (isAuthorization === true) return this.needsPassphrase("outOfScope");
-    if (refusal !== undefined)
+    if (refusal !== undefined) {
       return this.needsPassphrase(refusal === "SPENDING_LIMIT" ? "overLimit" : "outOfScope");
+    }
     const [session, { sessionCovers }] = await Promise.all([
       chain.session(),
       import("@touchmark/tasks/internal/identity"),
     ]);
     // If the planned step needs the passphrase, asking now avoids a second dialog.
     const needed = ops.length > 0 ? [...ops, ...this.planned] : [];
-    if (session !== undefined && sessionCovers(session.state, needed))
+    if (session !== undefined && sessionCovers(session.state, needed)) {
       return { signedBy: "session", signer: session.signer };
+    }
     return this.needsPassphrase(session?.state.status === "active" ? "outOfScope" : "noSession");
   }
 

@@ -11,7 +11,8 @@ export async function addDevnetChannels(): Promise<void> {
   if (main === undefined || !isDevnet()) return;
   for (const { id: text, url } of await callDevnet<{ id: string; url: string }[]>("GET", "/channels")) {
     const id = parseId("chan", text);
-    if (savedChannel(id) === undefined)
+    if (savedChannel(id) === undefined) {
       saveChannel(await trustChannelNode(anonymousClient(main), id, new LightApi({ url })));
+    }
   }
 }

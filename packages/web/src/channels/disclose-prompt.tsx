@@ -7,7 +7,8 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 
 /** Publishes a channel's unit, lot or certificate on the main chain. It renders nothing for another id. */
 export function DisclosePrompt({ id }: { readonly id: string }) {
-  const [main, channel] = [mainChain(), currentChain().channel?.id];
+  const main = mainChain();
+  const channel = currentChain().channel?.id;
   if (main === undefined || channel === undefined || !/^(unit|lot|cert)1/.test(id)) return null;
   return (
     <TaskButton

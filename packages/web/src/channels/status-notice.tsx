@@ -17,24 +17,27 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
   const { name, status, closesAt, closure } = record;
   const now = useClient().now();
   const relay = <code>touchmark channel relay {name}</code>;
-  if (status === "PROPOSED")
+  if (status === "PROPOSED") {
     return (
       <Notice title={`Waiting for ${countOf(unclaimed.length, "founding member")}`}>
         The channel opens when each has run <code>touchmark channel join {name}</code>.
       </Notice>
     );
-  if (status === "CLOSING" && closesAt !== undefined)
+  }
+  if (status === "CLOSING" && closesAt !== undefined) {
     return (
       <Notice tone="warning" title="A member has requested the closure">
         Deposits have stopped. The channel closes on <Time value={closesAt} />, unless {relay} anchors a
         recent block first.
       </Notice>
     );
-  if (closure !== undefined && status === "SETTLED")
+  }
+  if (closure !== undefined && status === "SETTLED") {
     return (
       <Notice title={CLOSURE_REASONS[closure.reason]}>Its pool has been paid out on the main chain.</Notice>
     );
-  if (closure !== undefined)
+  }
+  if (closure !== undefined) {
     return (
       <Notice tone="warning" title={CLOSURE_REASONS[closure.reason]}>
         The members can agree how to divide the pool. From <Time value={closure.agreeBy} />, the arbiter can
@@ -42,6 +45,7 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
         deposits.
       </Notice>
     );
+  }
   if (now <= anchorExpiry) return null;
   return (
     <Notice tone="warning" title="The anchor is overdue">

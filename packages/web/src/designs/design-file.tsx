@@ -98,8 +98,9 @@ function PublicDownload({
   const client = useClient();
   const { submit, isBusy, error } = useSubmit(async () => {
     const bytes = await readAttachment(client, file, FILE_BYTES_MAX, DOWNLOAD_TIMEOUT_MS);
-    if (bytes === undefined)
+    if (bytes === undefined) {
       throw new InputError("the node sent more bytes than a file can have", "Try another node.");
+    }
     download(name, new Uint8Array(bytes));
   });
   return (

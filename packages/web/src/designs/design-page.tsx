@@ -64,12 +64,13 @@ export function DesignPage() {
   const back = { href: "/", label: catalogueName() };
   const view = valueOfLoad(load);
   if (view?.page.version.part) return <Redirect to={`/records/${view.idText}`} />;
-  if (view?.page.version.status === "UNLISTED")
+  if (view?.page.version.status === "UNLISTED") {
     return (
       <Page title={UNLISTED_PART_TITLE} back={back}>
         <Notice>A customer ordered this part from their own file. Nothing else about it is public.</Notice>
       </Page>
     );
+  }
   const byline = view && (
     <>
       by <ParticipantLink id={view.page.design.owner} />
@@ -85,7 +86,8 @@ export function DesignPage() {
 type SectionsProps = DesignView & { readonly onDone: () => void };
 
 function Sections(view: SectionsProps) {
-  const [offers, sections] = [useOffers(view), useSlot(DESIGN_BUYING)];
+  const offers = useOffers(view);
+  const sections = useSlot(DESIGN_BUYING);
   if (view.page.version.status === "RETIRED") return <Layout view={view} />;
   const withPrices = (parts: BuyingParts) => (
     <Layout view={view} {...parts} other={<OtherWaysToOrder {...view} offers={offers} />} />

@@ -20,8 +20,9 @@ import { Gallery } from "./gallery.tsx";
 async function checkImages(files: readonly File[]): Promise<readonly Blob[]> {
   // The automatic picture takes one place.
   const max = METADATA_IMAGES_MAX - 1;
-  if (files.length > max)
+  if (files.length > max) {
     throw new InputError(`you chose ${files.length} pictures`, `Choose at most ${max}.`);
+  }
   return await Promise.all(
     files.map(async (it) => new Blob([it], { type: await imageMediaType(it.name, blobSource(it)) })),
   );

@@ -75,8 +75,9 @@ export function PublishPage() {
 async function readParent(client: TaskClient, text: string): Promise<Parent> {
   const id = parseId("vers", text);
   const record = await client.require(designVersions, id);
-  if (record.status !== "LIVE")
+  if (record.status !== "LIVE") {
     throw new InputError("this version can no longer be remixed", "Choose another design.");
+  }
   if (await mayRemix(client, id, record)) return { id, record };
   throw new InputError(
     "you may not remix this design",
@@ -97,11 +98,10 @@ function titleOf(fileName: string): string {
 
 function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   const { route } = useLocation();
-  const [files, start] = [usePublishFiles(), useStartTask()];
-  const [[policy, setPolicy], [deviation, setDeviation]] = [
-    useState<Version["policy"]>("licensed"),
-    useState(""),
-  ];
+  const files = usePublishFiles();
+  const start = useStartTask();
+  const [policy, setPolicy] = useState<Version["policy"]>("licensed");
+  const [deviation, setDeviation] = useState("");
   const isMeasured = files.size !== undefined;
   const images = files.images.map((it, at) => ({
     name: `picture-${at + 1}.${extensionOf(it.type)}`,

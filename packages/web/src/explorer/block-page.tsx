@@ -26,8 +26,9 @@ async function readPage({ api, light }: TaskClient, height: number, after: strin
   if (details === undefined) return undefined;
   const page = await api.call(listTransactions, { height, limit: PAGE_ROWS, ...(after && { after }) });
   const txids = details.proven?.txids;
-  if (txids !== undefined && !page.items.every(({ txid }) => txids.some((it) => equalBytes(it, txid))))
+  if (txids !== undefined && !page.items.every(({ txid }) => txids.some((it) => equalBytes(it, txid)))) {
     throw light.unproven("a listed transaction is not in the block");
+  }
   return { details, page };
 }
 

@@ -20,8 +20,9 @@ export function undefinedIfMissing(error: unknown): undefined {
 
 /** A response that fails verification replaces the whole page. */
 function LookupFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
-  if (!(error instanceof ClientError && error.code === "UNPROVEN"))
+  if (!(error instanceof ClientError && error.code === "UNPROVEN")) {
     return <LoadFailure error={error} onRetry={reload} />;
+  }
   return (
     <Notice tone="danger" title="Not verified">
       <p>

@@ -12,7 +12,8 @@ const ROUND_STEPS = [1, 2, 5];
 const SPAN_MIN = 1_000;
 
 export function timeAxisOf(values: readonly number[]): TimeAxis {
-  const [min, max] = [Math.min(0, ...values), Math.max(0, ...values)];
+  const min = Math.min(0, ...values);
+  const max = Math.max(0, ...values);
   const wanted = Math.max(max - min, SPAN_MIN) / INTERVALS;
   const magnitude = 10 ** Math.floor(Math.log10(wanted));
   const step = magnitude * (ROUND_STEPS.find((it) => it * magnitude >= wanted) ?? 10);

@@ -22,11 +22,13 @@ interface TimestampsProps {
 const RANKS = ["earliest", "second earliest", "third earliest"];
 
 function explanationOf({ timestamps, consensus }: TimestampsProps): string {
-  if (consensus === undefined)
+  if (consensus === undefined) {
     return "Each validator records when it receives a transaction. There is no consensus timestamp until the transaction is in a block, so the axis starts at the earliest one.";
+  }
   const rank = timestamps.findIndex((it) => it.timestamp === consensus);
-  if (rank < 0)
+  if (rank < 0) {
     return "Each validator records when it receives a transaction. The consensus timestamp is none of those shown here: the ledger moves a time forward if an earlier transaction or block already has it.";
+  }
   const reason =
     rank === 0
       ? "because a network of fewer than four validators tolerates no faulty one"

@@ -74,8 +74,9 @@ async function readValidators(api: Api) {
 }
 
 function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
-  if (record.status !== "ACTIVE")
+  if (record.status !== "ACTIVE") {
     return [record.status === "SUSPENDED" ? "danger" : "info", humanize(record.status)];
+  }
   if (!isMeasured) return ["success", "Active"];
   if (clock === undefined) return ["danger", "Not answering"];
   if ((clock.blocksBehind ?? 0) >= BEHIND_WARNING_BLOCKS) return ["warning", "Behind"];

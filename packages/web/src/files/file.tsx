@@ -21,7 +21,8 @@ const DIGEST_DIGITS_SHOWN = 12;
 export const describe: Describe<"file"> = async (client, id, me) => {
   const file = await showFile(client, { file: id });
   const { record, owner } = file;
-  const [isOwner, isLive] = [isMe(me, owner), record.status === "LIVE"];
+  const isOwner = isMe(me, owner);
+  const isLive = record.status === "LIVE";
   const isEncrypted = record.plainDigest !== undefined;
   const [name, use, canRead] = await Promise.all([
     fileTitle(client, file),

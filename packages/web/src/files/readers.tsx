@@ -87,7 +87,7 @@ function licensedReaders({ record: { attachedTo }, fee, restriction }: FileDetai
 
 export function Readers({ file, isOwner }: { readonly file: FileDetails; readonly isOwner: boolean }) {
   const { id, record, owner, grantees } = file;
-  if (record.plainDigest === undefined)
+  if (record.plainDigest === undefined) {
     return (
       <Card title="Who may read it">
         <Empty icon={Globe} title="This file is public">
@@ -95,6 +95,7 @@ export function Readers({ file, isOwner }: { readonly file: FileDetails; readonl
         </Empty>
       </Card>
     );
+  }
   const granted = (grantees ?? []).map((grantee) => ({
     key: idToText("acct", grantee),
     who: <ParticipantLink id={grantee} />,

@@ -70,7 +70,8 @@ interface ProposalFormProps {
 }
 
 function ProposalForm({ task, onCancel }: ProposalFormProps) {
-  const [{ route }, start] = [useLocation(), useStartTask()];
+  const { route } = useLocation();
+  const start = useStartTask();
   const fields = useTaskFields(task, { initial: { parameter: FIRST_PARAMETER }, fixed: { wait: "false" } });
   const onDone = (report: TaskResult) => route(`/governance/${report.fields["proposal"]}`);
   return (

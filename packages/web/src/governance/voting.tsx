@@ -71,7 +71,7 @@ export function Voting({
   readonly proposal: Id<"prop">;
   readonly ballots: Ballots | undefined;
 }) {
-  if (ballots === undefined)
+  if (ballots === undefined) {
     return (
       <Card title="Your vote">
         <div>
@@ -79,6 +79,7 @@ export function Voting({
         </div>
       </Card>
     );
+  }
   const { operator, member } = ballots;
   return (
     <Card title="Your vote">

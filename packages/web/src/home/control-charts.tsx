@@ -72,7 +72,8 @@ function ControlChart({ label, points, format }: ReturnType<typeof controlCharts
 
 /** It reads again whenever the dashboard has new `figures`. */
 export function ControlCharts({ figures }: { readonly figures: Figures }) {
-  const [[product, setProduct], [code, setCode]] = [useState(""), useState("")];
+  const [product, setProduct] = useState("");
+  const [code, setCode] = useState("");
   // A new input of the read would replace the controls while it loads, and lose the keyboard focus.
   const version = useRef<Id<"vers"> | undefined>(undefined);
   version.current = product === "" ? undefined : parseId("vers", product);
@@ -84,8 +85,9 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
     const charts = controlCharts(results);
     const chart =
       charts.find((it) => it.label === code) ?? charts.find((it) => it.points.some(isOutlier)) ?? charts[0];
-    if (chart === undefined)
+    if (chart === undefined) {
       return <p class="muted">A chart appears once you record measurements or count a sample.</p>;
+    }
     const products = results.versions.map((it) => ({
       value: idToText("vers", it.id),
       label: it.name || "Confidential product",

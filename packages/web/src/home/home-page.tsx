@@ -49,7 +49,9 @@ function Dashboard({ view: { name, stats, cards, wide } }: { readonly view: Dash
 const CHOOSE_COMPANY = 'Choose "Work for this company" above to see what waits for you there.';
 
 export function HomePage() {
-  const [me, workplace, { query }] = [useMe(), useWorkplace(), useLocation()];
+  const me = useMe();
+  const workplace = useWorkplace();
+  const { query } = useLocation();
   // Staff who sign in with their own account choose their company here.
   const employment = useRead(async (client) => me && (await client.get(employers, me.id)), [me?.idText]);
   const canChoose = workplace === undefined && valueOfLoad(employment) !== undefined;

@@ -78,7 +78,8 @@ interface DailyProps {
 
 function DailyChart({ figures, title, description, metrics, shares }: DailyProps) {
   const [chosen, choose] = useState("");
-  const [[metric], units] = [metrics, metricUnits(figures, metrics)];
+  const [metric] = metrics;
+  const units = metricUnits(figures, metrics);
   if (totalsOf(figures, metric) === undefined) return null;
   const unit = units.includes(chosen) ? chosen : units[0];
   const options = units.map((value) => ({ value, label: formatUnit(value) }));

@@ -31,7 +31,8 @@ function Review({
 }) {
   const { name, country, legalId, email, key, receivedAt } = application;
   const [roles, setRoles] = useState(application.roles);
-  const [start, fixed] = [useStartTask(), { application: applicationId(application) }];
+  const start = useStartTask();
+  const fixed = { application: applicationId(application) };
   return (
     <Card
       title={<bdi>{name}</bdi>}

@@ -24,11 +24,12 @@ export function useBackupFields() {
     setFile(chosen && (parseKeyFile(text) ?? "invalid"));
   };
   const unlock = async () => {
-    if (typeof file !== "object")
+    if (typeof file !== "object") {
       throw new InputError(
         "the file is damaged, or is not a key file",
         "Choose another copy of your backup.",
       );
+    }
     // Decrypting first stops a damaged file from replacing a good key.
     const secret = await unlockKey(file, passphrase.text, "Check it. If it is right, the backup is damaged.");
     const encrypted = isKeyFileEncrypted(file)

@@ -41,11 +41,12 @@ type OnAdmitted = (key: AdmittedKey) => void;
 async function admit({ file, unlocked }: UnlockedKey): Promise<AdmittedKey> {
   const chain = currentChain();
   const connection = await connect({ kind: "stored", file }, chain, unlocked);
-  if (connection === undefined)
+  if (connection === undefined) {
     throw new InputError(
       `this key has no access to ${chainText(chain)}`,
       "Use the key with which your organisation joined the channel. A removed member cannot sign in.",
     );
+  }
   const stored = { name: nameOfHolder(connection), hasBackup: true, ...storedKey(file.publicKey), file };
   await saveKey(stored);
   await updateSignIn(stored, chain, { participant: idToText("acct", connection.id) });

@@ -56,7 +56,8 @@ function NewAccount() {
 }
 
 function Join() {
-  const [me, connection] = [useMe(), useConnection()];
+  const me = useMe();
+  const connection = useConnection();
   // The form stores its key before it applies. That key is not an unfinished one.
   const [earlier] = useState(() => storedKeys.value.map((it) => it.file.publicKey));
   const pending = storedKeys.value.filter(

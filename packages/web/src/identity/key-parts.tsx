@@ -16,13 +16,14 @@ const FINGERPRINT_DIGITS = 2 * KEY_FINGERPRINT_BYTES;
 /** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {
   // An intruder on a server that acts for staff must not also get the keys that approve their requests.
-  if (signOnCompany() !== undefined)
+  if (signOnCompany() !== undefined) {
     return (
       <Notice title="This site is only for company accounts">
         Never enter a key or its passphrase here. To approve requests or use your own key, ask your
         administrator for the address of the approvers' app.
       </Notice>
     );
+  }
   if (isSecureContext) return <>{children}</>;
   return (
     <Notice tone="danger" title="Keys need a secure connection">
@@ -59,10 +60,12 @@ export interface NewPassphrase {
 }
 
 export function checkedPassphrase({ text, repeated }: NewPassphrase): string {
-  if ([...text].length < PASSPHRASE_LENGTH_MIN)
+  if ([...text].length < PASSPHRASE_LENGTH_MIN) {
     throw new InputError("the passphrase is too short", `Use at least ${PASSPHRASE_LENGTH_MIN} characters.`);
-  if (text !== repeated)
+  }
+  if (text !== repeated) {
     throw new InputError("the two passphrases differ", "Type the same passphrase twice.");
+  }
   return text;
 }
 

@@ -15,12 +15,13 @@ interface OwnAccountProps {
 export function OwnAccount({ to, children }: OwnAccountProps) {
   const isManaged = useConnection()?.key.kind === "device";
   if (useWorkplace() === undefined) return <SignedIn to={to}>{children}</SignedIn>;
-  if (isManaged)
+  if (isManaged) {
     return (
       <EmptyCard icon={Building2} title="Your company manages this account">
         Ask your administrator to change your roles or your limit.
       </EmptyCard>
     );
+  }
   const action = (
     <Button variant="primary" onClick={stopWorking}>
       Continue as myself

@@ -36,7 +36,8 @@ const STATUS_TASKS = {
 function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   const { status, registrar } = row.record;
   if (status === "CLOSED" || status === "FUND" || equalBytes(row.id, me.id)) return null;
-  const [task, fixed] = [STATUS_TASKS[status], { participant: idToText("acct", row.id) }];
+  const task = STATUS_TASKS[status];
+  const fixed = { participant: idToText("acct", row.id) };
   const isMine = registrar !== undefined && equalBytes(registrar, me.id);
   return (
     <div class="row">

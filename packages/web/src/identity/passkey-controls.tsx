@@ -62,7 +62,8 @@ async function fetchKey(client: TaskClient) {
 }
 
 export function PasskeySignIn({ onDone }: { readonly onDone?: () => void }) {
-  const [client, { route }] = [useClient(), useLocation()];
+  const client = useClient();
+  const { route } = useLocation();
   const signIn = async (): Promise<void> => {
     const { wrapped, name, secret, registrar } = await fetchKey(client);
     const holder = await findHolder(client, publicKeyOfFile(wrapped));

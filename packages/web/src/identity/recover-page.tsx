@@ -71,7 +71,8 @@ async function createKey(
 ): Promise<RecoveryKeys> {
   if (recoveryCode) await checkRecoveryCode(client, participant, recoveryCode);
   const secret = newKey();
-  const [file, name] = [await encryptKeyFile(secret, passphrase), await participantName(client, participant)];
+  const file = await encryptKeyFile(secret, passphrase);
+  const name = await participantName(client, participant);
   const stored = { file, name, participant: idToText("acct", participant), hasBackup: false };
   await saveKey(stored);
   await downloadBackup(stored);
@@ -92,13 +93,15 @@ function AccountStep({
   const client = useClient();
   const [draft, bind] = useForm({ account: "", url: servers[0]?.url ?? "" });
   const submit = async (): Promise<void> => {
-    const [entry, server] = [draft.account.trim(), servers.find((it) => it.url === draft.url)];
+    const entry = draft.account.trim();
+    const server = servers.find((it) => it.url === draft.url);
     if (!entry.includes("@")) return onDone({ participant: await resolveParticipant(client, entry) });
-    if (server === undefined)
+    if (server === undefined) {
       throw new InputError(
         "no registrar can look up an email address now",
         "Enter the account's name instead.",
       );
+    }
     onDone({ server, sent: await sendEmailCode(client, server, entry) });
   };
   return (
@@ -152,8 +155,9 @@ function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone:
 }
 
 function Steps({ choices }: { readonly choices: Choices }) {
-  const [[lookup, setLookup], [request, setRequest]] = [useState<Lookup>(), useState<Request>()];
-  if (lookup === undefined || request === undefined)
+  const [lookup, setLookup] = useState<Lookup>();
+  const [request, setRequest] = useState<Request>();
+  if (lookup === undefined || request === undefined) {
     return (
       <Card>
         {lookup ? (
@@ -163,6 +167,7 @@ function Steps({ choices }: { readonly choices: Choices }) {
         )}
       </Card>
     );
+  }
   return (
     <Card
       title={"server" in lookup ? "Your registrar has your request" : "Send the request to two registrars"}

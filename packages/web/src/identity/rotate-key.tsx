@@ -16,11 +16,13 @@ import { NewKeyButton } from "./new-key-button.tsx";
 export function RotateKeyButton({ stored }: { readonly stored: StoredKey }) {
   const { route } = useLocation();
   const keep = async (client: TaskClient, file: KeyFile): Promise<void> => {
-    if (file.publicKey === stored.file.publicKey)
+    if (file.publicKey === stored.file.publicKey) {
       throw new InputError("this is the backup of your current key", "Choose the file of the new key.");
+    }
     // The task refuses a key that is in use, unless an earlier attempt has stored and registered it.
     if ((await client.get(keys, publicKeyOfFile(file))) !== undefined) return;
-    const [added, participant] = [{ file, name: stored.name, hasBackup: true }, await client.me()];
+    const added = { file, name: stored.name, hasBackup: true };
+    const participant = await client.me();
     await saveKey(added);
     await updateSignIn(added, currentChain(), { participant: idToText("acct", participant) });
   };

@@ -32,7 +32,8 @@ const APP_PATH = /^\/(?![/\\])[!-~]*$/;
 
 /** During and after a rotation, the browser has several keys of a participant. The ledger says which one works. */
 function StoredKeyCard({ stored, onDone }: { readonly stored: StoredKey; readonly onDone: () => void }) {
-  const [client, { file, name }] = [useClient(), stored];
+  const client = useClient();
+  const { file, name } = stored;
   const readStatus = async () => {
     const use = await client.get(keys, publicKeyOfFile(file));
     if (use?.kind !== "participant") return "Unregistered";

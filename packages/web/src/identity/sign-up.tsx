@@ -111,7 +111,8 @@ interface CodeStepProps extends Pick<SignUpProps, "onDone"> {
 }
 
 function useCreateAccount({ started, onDone }: CodeStepProps) {
-  const [client, progress] = [useClient(), useRef<Progress>({}).current];
+  const client = useClient();
+  const progress = useRef<Progress>({}).current;
   const [isWaiting, setWaiting] = useState(false);
   const create = async (code: string, passphrase: string | undefined): Promise<void> => {
     const { server, profile, sent, recoveryCode } = started;
@@ -146,12 +147,13 @@ function CodeStep(props: CodeStepProps) {
         throw error;
       },
     );
-  if (isWaiting)
+  if (isWaiting) {
     return (
       <Notice title="Your account is not ready yet">
         We will email {sent.email} as soon as you can sign in.
       </Notice>
     );
+  }
   return (
     <div ref={step} class="stack">
       <Form
@@ -210,7 +212,8 @@ function Steps({
   servers,
   ...props
 }: SignUpProps & { readonly servers: readonly [NamedServer, ...NamedServer[]] }) {
-  const [client, { isBusiness = false }] = [useClient(), props];
+  const client = useClient();
+  const { isBusiness = false } = props;
   const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
   const roles: readonly Role[] = [];
   const [{ url }] = servers;

@@ -179,7 +179,8 @@ async function readStaff(client: TaskClient, after: string | undefined) {
 
 function Member({ shown }: { readonly shown: Shown }) {
   const fixed = { member: idToText("acct", shown.member) };
-  const [administrator, appointer] = [useWorkplace()?.member, shown.staff.appointedBy?.administrator];
+  const administrator = useWorkplace()?.member;
+  const appointer = shown.staff.appointedBy?.administrator;
   // I-31: an administrator manages only its own appointees.
   const mayManage =
     administrator === undefined || (appointer !== undefined && equalBytes(appointer, administrator));
@@ -262,7 +263,8 @@ function OwnStaff({ isCompany }: { readonly isCompany: boolean }) {
 }
 
 function Audit({ me, access }: { readonly me: Me; readonly access: AuditorAccess }) {
-  const [company, auditor] = [idToText("acct", access.company), idToText("acct", access.auditor)];
+  const company = idToText("acct", access.company);
+  const auditor = idToText("acct", access.auditor);
   const isOwn = company === me.idText;
   return (
     <div class="row-between">
@@ -326,13 +328,15 @@ function Activity({ me }: { readonly me: Me }) {
 }
 
 export function StaffPage() {
-  const [company, workplace] = [useMe(), useWorkplace()];
-  if (workplace?.roles.includes("administrator"))
+  const company = useMe();
+  const workplace = useWorkplace();
+  if (workplace?.roles.includes("administrator")) {
     return (
       <Page narrow title="Staff">
         <OwnStaff isCompany={false} />
       </Page>
     );
+  }
   return (
     <Page narrow title="Staff and approvals">
       <OwnAccount to="manage staff">

@@ -116,10 +116,11 @@ function Mapping({ file, importer, onKind }: MappingProps) {
     setAnswers(
       questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value),
     );
-  if (preview)
+  if (preview) {
     return (
       <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />
     );
+  }
   const kinds = IMPORTERS.map(({ layout: { kind } }) => ({ value: kind, label: KINDS[kind].label }));
   return (
     <>

@@ -122,7 +122,8 @@ export function ColumnsCard({
   };
   const select = (proposed: Proposal["fields"][number]) => {
     const { field, columns } = proposed;
-    const [value, values] = [columns.join("|") || NO_COLUMN, valuesOf(proposed)];
+    const value = columns.join("|") || NO_COLUMN;
+    const values = valuesOf(proposed);
     const noColumn = columns.length === 0 && values !== "" ? "Filled in automatically" : "No column";
     const options = [...new Set([NO_COLUMN, ...table.header, value])].map((it) => ({
       value: it,

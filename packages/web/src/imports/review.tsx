@@ -97,7 +97,7 @@ export function Review({
       <SkippedCard result={done ?? result} fileName={input.file.name} />
     </>
   );
-  if (done)
+  if (done) {
     return (
       <>
         <Card title={`Imported ${rows}`} description={summaryOf(done)}>
@@ -116,8 +116,10 @@ export function Review({
         {skipped}
       </>
     );
-  if (result.questions.length > 0)
+  }
+  if (result.questions.length > 0) {
     return <LedgerQuestions key={result} preview={{ input, result }} {...{ onPreview, onBack }} />;
+  }
   const actions = (
     <>
       <Button onClick={onBack}>Back</Button>

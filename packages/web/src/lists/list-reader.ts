@@ -51,7 +51,8 @@ export function listReader<Kind extends IdKind, V>(
   } as const;
   const read = async (after: string | undefined, limit: number) => {
     if (source !== undefined) {
-      const [rows, start] = [await searchSource(client, source, search), Number(after ?? 0)];
+      const rows = await searchSource(client, source, search);
+      const start = Number(after ?? 0);
       const end = start + limit;
       return { items: rows.slice(start, end), next: end < rows.length ? `${end}` : undefined };
     }

@@ -42,7 +42,9 @@ function Filters({
   readonly hint: string;
   readonly sinceLabel: string | undefined;
 }) {
-  const [{ query, url, linkTo }, { route }, me] = [useSearchQuery(), useLocation(), useMe()];
+  const { query, url, linkTo } = useSearchQuery();
+  const { route } = useLocation();
+  const me = useMe();
   // Undefined once the text is in the URL.
   const [typed, setTyped] = useState<string>();
   const q = typed ?? query["q"] ?? "";
@@ -88,7 +90,9 @@ function NoRows<Kind extends IdKind, V>({
 
 /** The filters are in the URL, so a page can have only one such list. */
 export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>) {
-  const [client, me, { query, url }] = [useClient(), useMe(), useSearchQuery()];
+  const client = useClient();
+  const me = useMe();
+  const { query, url } = useSearchQuery();
   const search = searchOf(list, query);
   const reader = listReader(client, me, list, search);
   const load = useLiveRead(() => reader.page(query["after"]), [url]);
@@ -137,7 +141,9 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
 }
 
 export function ListPage<Kind extends IdKind, V>({ list }: ListProps<Kind, V>) {
-  const [{ title, description, actions }, me, { path, query }] = [list, useMe(), useLocation()];
+  const { title, description, actions } = list;
+  const me = useMe();
+  const { path, query } = useLocation();
   const tabs = list.tabs?.() ?? [];
   const content = <RecordList list={list} />;
   const hasVisitors = network().access !== "members" || listAudienceOf(list.entity.visibility) === "public";

@@ -31,13 +31,15 @@ function BulkActions<Kind extends IdKind, V>({
   const latest = useRef(rows);
   latest.current = rows;
   const read = async (client: TaskClient) => {
-    const [viewer, selected] = [await viewerOf(client), latest.current];
+    const viewer = await viewerOf(client);
+    const selected = latest.current;
     const offers = tasks.map(async (task) => {
       const field = recordFieldOf(task);
       // A task on a group's record covers the whole group.
       const fittingIn = async (row: ListRow<Kind, V>) => {
-        for (const it of membersOf(row))
+        for (const it of membersOf(row)) {
           if (await field?.control.fits(it.record, viewer, it.id)) return [it.id];
+        }
         return [];
       };
       const fitting = (await Promise.all(selected.map(fittingIn))).flat();

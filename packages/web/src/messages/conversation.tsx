@@ -176,8 +176,9 @@ function Composer({ subject, me, recipients, senders, onSent }: ComposerProps) {
   const to = recipients.find((it) => it.value === chosen) ?? recipients[0];
   const key = useLoad(async () => to && (await activeMessageKey(client, to.id)), [client, to?.value]);
   if (to === undefined) return null;
-  if (key.status === "done" && key.value === undefined && recipients.length === 1)
+  if (key.status === "done" && key.value === undefined && recipients.length === 1) {
     return <p class="muted">{to.label} cannot receive messages yet.</p>;
+  }
   const send = async (): Promise<void> => {
     await sendMessage(client, {
       text: text.trim(),
@@ -236,8 +237,9 @@ function Thread({ subject, me, peer, others = [] }: Context & Pick<ConversationP
   );
   const lastRecipients = useRef<readonly Recipient[]>([]);
   lastRecipients.current = valueOfLoad(recipients) ?? lastRecipients.current;
-  if (entries === undefined)
+  if (entries === undefined) {
     return <Loaded load={load}>{() => <SetUpMessages onDone={load.reload} />}</Loaded>;
+  }
   return (
     <>
       <Entries entries={entries} subject={subject} me={me} />
@@ -254,7 +256,9 @@ function Thread({ subject, me, peer, others = [] }: Context & Pick<ConversationP
 }
 
 export function Conversation({ subject: given, title = "Messages", ...props }: ConversationProps) {
-  const [me, workplace, hasMessages] = [useMe(), useWorkplace(), useHasMessages()];
+  const me = useMe();
+  const workplace = useWorkplace();
+  const hasMessages = useHasMessages();
   const subject: Subject = given instanceof Uint8Array ? { kind: "order", id: given } : given;
   // MS-12: staff have only the company's order messages, and only in some roles.
   if (workplace !== undefined && !(subject.kind === "order" && hasMessages)) return null;

@@ -54,19 +54,21 @@ function Opened({ subject, peer }: Pick<ConversationSummary, "subject" | "peer">
 }
 
 function Conversations({ me }: { readonly me: Me }) {
-  const [load, isUnread] = [useConversations(), useIsUnread()];
+  const load = useConversations();
+  const isUnread = useIsUnread();
   const [opened, setOpened] = useState<ConversationSummary>();
   const open = (it: ConversationSummary): void => {
     // This also covers a message that cannot be decrypted, which the conversation does not show.
     if (it.lastReceivedAt !== undefined) markRead(me.idText, it.key, it.lastReceivedAt);
     setOpened(it);
   };
-  if (opened === undefined && valueOfLoad(load)?.length === 0)
+  if (opened === undefined && valueOfLoad(load)?.length === 0) {
     return (
       <EmptyCard icon={MessagesSquare} title="No messages yet">
         Write to a maker from your order, or from the maker's page.
       </EmptyCard>
     );
+  }
   const row = (it: ConversationSummary) => (
     <li key={it.key}>
       <button type="button" aria-current={it.key === opened?.key} onClick={() => open(it)}>

@@ -5,7 +5,8 @@ import { Button } from "../ui/button.tsx";
 
 /** For a participant whose sign-in did not register its message keys. */
 export function SetUpMessages({ onDone }: { readonly onDone: () => void }) {
-  const [connection, start] = [useConnection(), useAction()];
+  const connection = useConnection();
+  const start = useAction();
   const setUp = () =>
     connection &&
     start({

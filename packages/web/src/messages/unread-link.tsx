@@ -4,7 +4,8 @@ import { useConversations, useIsUnread } from "./read-marks.ts";
 
 /** Appears in the top bar while a conversation has unread messages. */
 export function UnreadLink() {
-  const [conversations, isUnread] = [useConversations(), useIsUnread()];
+  const conversations = useConversations();
+  const isUnread = useIsUnread();
   const count = valueOfLoad(conversations)?.filter(isUnread).length ?? 0;
   if (count === 0) return null;
   return (

@@ -50,10 +50,11 @@ function runWorker(request: ModelRequest, signal: AbortSignal | undefined): Prom
 async function examine(file: FileInput, options: ExamineOptions = {}): Promise<ExaminedModel> {
   const { name, source } = file;
   if (!MODEL_FORMATS.includes(formatOf(name))) return { model: await readModel(file) };
-  if (source.size > MODEL_BYTES_MAX)
+  if (source.size > MODEL_BYTES_MAX) {
     return {
       model: { reason: `it has ${formatSize(source.size)}, and the limit is ${formatSize(MODEL_BYTES_MAX)}` },
     };
+  }
   const blob = await new Response(source.stream(0)).blob();
   options.signal?.throwIfAborted();
   const response = await runWorker(

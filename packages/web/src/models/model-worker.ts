@@ -13,8 +13,9 @@ import type { ModelRequest, ModelResponse } from "./model-messages.ts";
 /** The worker shares the origin that stores keys, and Open CASCADE is C++ that parses untrusted files. */
 const SHARED_WITH_THE_PAGE = ["indexedDB", "caches", "navigator", "BroadcastChannel"];
 
-for (let scope: object | null = globalThis; scope !== null; scope = Reflect.getPrototypeOf(scope))
+for (let scope: object | null = globalThis; scope !== null; scope = Reflect.getPrototypeOf(scope)) {
   for (const name of SHARED_WITH_THE_PAGE) Reflect.deleteProperty(scope, name);
+}
 
 async function download(url: string): Promise<Response> {
   const response = await fetch(url).catch(() => undefined);

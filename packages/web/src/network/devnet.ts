@@ -14,8 +14,9 @@ export async function callDevnet<T>(
 ): Promise<T> {
   const url = `${network().devnetService}${path}?${new URLSearchParams(query)}`;
   const response = await fetch(url, { method }).catch(() => undefined);
-  if (response === undefined)
+  if (response === undefined) {
     throw new InputError("the devnet is not running", "Start it again with `touchmark devnet`.", "NO_DEVNET");
+  }
   const json = await response.json();
   if (!response.ok) throw new InputError(String(json.error), "", "DEVNET");
   return json;

@@ -9,12 +9,13 @@ let loaded: WebConfig | undefined;
 export async function loadNetwork(): Promise<void> {
   const response = await fetch(WEB_CONFIG_PATH).catch(() => undefined);
   const config = response?.ok === true ? fromJson(webConfig, await response.json()) : undefined;
-  if (config === undefined || isRejection(config))
+  if (config === undefined || isRejection(config)) {
     throw new InputError(
       "the server did not send its configuration",
       "Reload the page in a moment.",
       "NO_CONFIG",
     );
+  }
   loaded = { ...config, trusted: withTrustStore(config.trusted) };
 }
 

@@ -10,10 +10,8 @@ import { Notice } from "../ui/notice.tsx";
 
 export function BillApproval({ part }: { readonly part: Id<"vers"> }) {
   const load = useLiveRead((client) => needsBillApproval(client, part), [part.join()]);
-  const [title, isPermitted] = [
-    useWorkplace() ? "Ask to approve the bill" : "Approve the bill",
-    useIsPermitted(),
-  ];
+  const title = useWorkplace() ? "Ask to approve the bill" : "Approve the bill";
+  const isPermitted = useIsPermitted();
   if (!valueOfLoad(load)) return null;
   return (
     <Notice tone="warning" title="Each bill that staff enter needs one approval">

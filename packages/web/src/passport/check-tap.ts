@@ -14,8 +14,9 @@ export async function challengeOfTap(
   try {
     return await checkTap({ api, light: new LightClient(api, trusted) }, seal, url);
   } catch (error) {
-    if (!(error instanceof InputError || error instanceof ClientError || error instanceof ApiError))
+    if (!(error instanceof InputError || error instanceof ClientError || error instanceof ApiError)) {
       throw error;
+    }
     // A fake tag chooses the verifier, so the page shows none of its text.
     return { kind: "failed", detail: "the tap was not confirmed" };
   }

@@ -61,8 +61,9 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
 }
 
 function headingOf(items: readonly ProvenDeliveryItem[]): string {
-  if (items.some((it) => it.recalls.some(({ record }) => record.cause === "recall")))
+  if (items.some((it) => it.recalls.some(({ record }) => record.cause === "recall"))) {
     return "This delivery has recalled goods";
+  }
   const hasWarning = (it: ProvenDeliveryItem) =>
     it.recalls.length + it.warnings.length + it.returned + it.offered > 0 ||
     it.certificates.some(({ status }) => status === "REVOKED");
@@ -78,7 +79,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
   if (state === undefined) return <Checking />;
   if (state.status === "failed") return <UnreadableResult error={state.error} />;
   const delivery = state.value;
-  if (delivery.status === "replaced")
+  if (delivery.status === "replaced") {
     return (
       <div class="stack passport-page">
         <h1>The sender has replaced this link</h1>
@@ -98,13 +99,15 @@ export function DeliveryPage({ link }: { readonly link: string }) {
           ))}
       </div>
     );
-  if (delivery.status === "unknown")
+  }
+  if (delivery.status === "unknown") {
     return (
       <Card>
         <h1>No delivery has this link</h1>
         <p>This page cannot show recalls of your goods. Ask the sender for the current link.</p>
       </Card>
     );
+  }
   const { note, items, sender, time, hasBacklog } = delivery;
   return (
     <div class="stack passport-page">

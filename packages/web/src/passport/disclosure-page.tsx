@@ -46,11 +46,12 @@ async function openProof({ site, id, nodes: [node] }: DisclosurePageProps, json:
   const verified = await verifyDisclosureProof(site.trusted, json);
   const expected = parseDisclosureId(id);
   // A channel can give its record any id, including that of a main-chain unit.
-  if (id !== "" && (expected === undefined || !equalBytes(expected, verified.id)))
+  if (id !== "" && (expected === undefined || !equalBytes(expected, verified.id))) {
     throw new InputError(
       "the proof file is for another id than this link",
       "Ask for the proof of this item.",
     );
+  }
   return node === undefined ? verified : await withCurrentStatus(sourceOf(site.trusted, node), verified);
 }
 
@@ -100,7 +101,7 @@ const VERDICTS = {
 } as const;
 
 function Verdict({ report: { result, reasons, vouchers } }: Pick<ResultProps, "report">) {
-  if (result === "vouched")
+  if (result === "vouched") {
     return (
       <Banner tone="info" icon={Signature} title="Vouched for by a private channel">
         <p>
@@ -111,6 +112,7 @@ function Verdict({ report: { result, reasons, vouchers } }: Pick<ResultProps, "r
         </p>
       </Banner>
     );
+  }
   const [title, advice] = VERDICTS[result];
   return (
     <Warning result={result} title={title} advice={advice}>

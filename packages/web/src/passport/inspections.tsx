@@ -7,7 +7,9 @@ import { Time } from "../ui/time.tsx";
 import { Party } from "./party.tsx";
 
 /** The tolerance covers the middle of the scale, in per cent. A value far outside it stays near the edge. */
-const [BAND_START, BAND_WIDTH, EDGE] = [20, 60, 2];
+const BAND_START = 20;
+const BAND_WIDTH = 60;
+const EDGE = 2;
 const PASSED_SHOWN_MAX = 8;
 
 export function Inspections({ product: { inspections, unit, maker } }: { readonly product: Product }) {

@@ -45,8 +45,9 @@ function Model({ product: { design }, source }: ModelProps) {
       design.model && source.file(design.model, MODEL_BYTES_MAX),
       import("../viewer/model-viewer.tsx"),
     ]);
-    if (bytes === undefined)
+    if (bytes === undefined) {
       throw new InputError("the design file is not available, or too large to show", "");
+    }
     const name = `model.${design.metadata?.file.format}`;
     return (
       <ModelViewer name={name} source={bytesSource(bytes)} label={`3D model of ${designTitle(design)}`} />

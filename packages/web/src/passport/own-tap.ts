@@ -5,8 +5,9 @@ import { tagPageOf, takeReservation, tapInAddress } from "../network/tap-address
 
 /** A page that the browser only preloads must not use up the tap. */
 async function untilVisible(): Promise<void> {
-  while (document.visibilityState !== "visible")
+  while (document.visibilityState !== "visible") {
     await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+  }
 }
 
 export async function withOwnTap(subject: PassportSubject | undefined): Promise<PassportSubject | undefined> {

@@ -144,12 +144,13 @@ export function Checking() {
 
 /** For a proof file that does not verify, or a static passport without a source. */
 export function UnreadableResult({ error }: { readonly error: unknown }) {
-  if (error instanceof ApiError && isUnavailableError(error))
+  if (error instanceof ApiError && isUnavailableError(error)) {
     return (
       <div class="result">
         <Unavailable failure={error} />
       </div>
     );
+  }
   const message = capitalize(error instanceof Error ? error.message : String(error));
   const explanation = error instanceof ClientError ? (FAILURES[error.code] ?? NO_ANSWER) : UNPROVEN;
   return (
@@ -211,8 +212,9 @@ export function Result(props: ResultProps) {
 function Verdict(props: ResultProps) {
   const { authenticity, failure } = props;
   const { result } = authenticity;
-  if (result === "genuine" || (failure === undefined && isOnlyUnsealed(authenticity)))
+  if (result === "genuine" || (failure === undefined && isOnlyUnsealed(authenticity))) {
     return <SoundRecords {...props} />;
+  }
   if (failure !== undefined && isOnlyUnavailable(authenticity)) return <Unavailable failure={failure} />;
   const otherwise = isOnlyUnpaid(authenticity) ? UNPAID : NOT_VERIFIED;
   const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : otherwise;
@@ -248,12 +250,13 @@ function SoundRecords({ authenticity, checkHref, isFromFile }: ResultProps) {
       )}
     </>
   );
-  if (authenticity.isPresent)
+  if (authenticity.isPresent) {
     return (
       <Banner tone="success" icon={ShieldCheck} title="Genuine item">
         {findings}
       </Banner>
     );
+  }
   return (
     <Banner
       tone="neutral"

@@ -15,7 +15,7 @@ export function TapNote({ seal, authenticity }: TapNoteProps) {
   const { result, challenge, isPresent, sealRecord } = authenticity;
   const url = tapInAddress();
   if (url === undefined) return null;
-  if (isPresent && isTap(challenge))
+  if (isPresent && isTap(challenge)) {
     return (
       <Note icon={Nfc} title="Fresh tap">
         This unit's tag produced this link, and you are the first to use it. If you did not tap the item
@@ -23,6 +23,7 @@ export function TapNote({ seal, authenticity }: TapNoteProps) {
         <a href={tagPageOf(seal)}>Confirm receipt</a>.
       </Note>
     );
+  }
   if (result !== "unverified") return null;
   if (challenge === undefined && sealRecord?.status === "BOUND") {
     const action = <ButtonLink href={tagPageOf(seal, url)}>Activate the seal</ButtonLink>;

@@ -69,8 +69,9 @@ const ALARMS = ["seal.tampered", "seal.suspected", "unit.recalled", "unit.scrapp
 
 function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone] {
   const { flag, verdict } = fields;
-  if (flag !== undefined)
+  if (flag !== undefined) {
     return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
+  }
   if (isEventName(kind, "unit.refurbished")) return [humanize(fields.work ?? kind), "info"];
   if (fields.work === "process") return [`Process step: ${fields.summary}`, "info"];
   const title = TITLES[kind] ?? humanize(kind);
@@ -86,8 +87,9 @@ function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   if (isEventName(kind, "service.inspectionRequired")) return fields.reason;
   if (isEventName(kind, "warranty.started")) return `Owed by ${fields.warrantor}`;
   if (isEventName(kind, "unit.accepted")) return `From ${from} to ${to}`;
-  if (measured !== undefined)
+  if (measured !== undefined) {
     return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields.in ?? "")).join(" to ")}`;
+  }
   if (by !== undefined) return `By ${by}`;
   return slot === undefined ? how && humanize(how) : `In the slot "${slot}"`;
 }

@@ -8,7 +8,8 @@ import { capitalize, countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { Party } from "./party.tsx";
 
-const [WIDTH, HEIGHT] = [400, 80];
+const WIDTH = 400;
+const HEIGHT = 80;
 
 export function UsageWarning({ product: { usage } }: { readonly product: Product }) {
   if (usage.faults.length === 0) return null;
@@ -23,7 +24,8 @@ export function UsageWarning({ product: { usage } }: { readonly product: Product
 
 /** Drawn as SVG, because the workspace's chart library would not fit the passport's size limit. */
 function History({ meter, points }: { readonly meter: string; readonly points: readonly MeterPoint[] }) {
-  const [first, last] = [points[0], points.at(-1)];
+  const first = points[0];
+  const last = points.at(-1);
   if (first === undefined || last === undefined || last.time <= first.time) return null;
   const top = points.reduce((max, it) => Math.max(max, it.total), 1);
   const xOf = ({ time }: MeterPoint) => (WIDTH * Number(time - first.time)) / Number(last.time - first.time);

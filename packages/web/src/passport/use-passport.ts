@@ -53,10 +53,12 @@ export async function readProofFile(file: File): Promise<unknown> {
 }
 
 function isTarget(expected: PassportTarget, subject: PassportSubject, { product }: Passport): boolean {
-  if ("gtin" in expected && batchSubjectIn(expected.token ?? ""))
+  if ("gtin" in expected && batchSubjectIn(expected.token ?? "")) {
     return expected.token === subjectToText(subject);
-  if ("gtin" in expected)
+  }
+  if ("gtin" in expected) {
     return product?.gtin?.gtin === expected.gtin && product.gtin.serial === expected.serial;
+  }
   const subjects = [subject, ...(product === undefined ? [] : [{ unit: product.id }])];
   return subjects.map(subjectToText).includes(subjectToText(expected));
 }
@@ -81,11 +83,12 @@ async function openFile(trusted: TrustPoint, file: File, expected: PassportTarge
   const { subject } = source;
   const passport = await readPassport(source, subject);
   // A counterfeiter could otherwise send the proof of a sound unit along with a link to a cloned one.
-  if (expected !== undefined && !isTarget(expected, subject, passport))
+  if (expected !== undefined && !isTarget(expected, subject, passport)) {
     throw new InputError(
       "the proof file is for another id than this link",
       "Ask for the proof of this item.",
     );
+  }
   return { ...passport, subject, source, api: undefined };
 }
 

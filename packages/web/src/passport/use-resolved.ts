@@ -1,8 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 
 type Resolved<T> =
-  | { readonly status: "done"; readonly value: T }
-  | { readonly status: "failed"; readonly error: unknown };
+  { readonly status: "done"; readonly value: T } | { readonly status: "failed"; readonly error: unknown };
 
 function settle<T>(promise: Promise<T>): Promise<Resolved<T>> {
   return promise.then(

@@ -83,12 +83,13 @@ const CSV_COLUMNS: readonly Column<CurrencyBalance>[] = [
 
 function BalanceCards({ balances }: { readonly balances: readonly BankBalance[] }) {
   const owned = balances.filter((it) => it.hasBank || it.free + it.held > 0 || it.frozen !== undefined);
-  if (owned.length === 0)
+  if (owned.length === 0) {
     return (
       <EmptyCard icon={Wallet} title="You have no money yet">
         A currency's issuer credits your account after you pay in. Other participants can also send you money.
       </EmptyCard>
     );
+  }
   return (
     <>
       {owned.map((it) => (

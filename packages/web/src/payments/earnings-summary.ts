@@ -54,7 +54,8 @@ export function firstDayOf({ today, unit, count }: Period): number {
 
 /** Counts the months of both days too. */
 export function monthsSince(first: number, today: number): number {
-  const [from, to] = [new Date(first * DAY_MS), new Date(today * DAY_MS)];
+  const from = new Date(first * DAY_MS);
+  const to = new Date(today * DAY_MS);
   return (
     (to.getUTCFullYear() - from.getUTCFullYear()) * YEAR_MONTHS + to.getUTCMonth() - from.getUTCMonth() + 1
   );

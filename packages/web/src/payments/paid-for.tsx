@@ -23,8 +23,9 @@ async function targetOf(client: TaskClient, text: string): Promise<Target | unde
   if (parsed === undefined) return undefined;
   const { kind, id, entity } = parsed;
   if (kind === "file") return await fileTarget(client, toId("file", id));
-  if (kind === "freq")
+  if (kind === "freq") {
     return await fileTarget(client, (await client.require(fileRequests, toId("freq", id))).file);
+  }
   const record = await getIfReadable(client, entity, id);
   if (record === undefined) return undefined;
   const name = (await recordName(client, kind, id, record)) ?? shortIdText(text);

@@ -75,12 +75,13 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
     <Loaded load={hasKey} inline>
       {(isHeld) => {
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
-        if (status === "RUNNING")
+        if (status === "RUNNING") {
           return (
             <Read inline key={made} read={(client) => usedFieldsOf(client, job.record)}>
               {(fields) => <FinishJob {...{ job, style, fields }} />}
             </Read>
           );
+        }
         return (
           <Button {...style} onClick={() => start(startJob, { target: idToText("job", job.id) })}>
             Start the job
@@ -98,7 +99,7 @@ interface FinishJobProps extends Pick<JobProps, "job"> {
 
 async function usedFieldsOf(client: TaskClient, job: Job): Promise<readonly Quantity[]> {
   const lines = await readLotLines(client, job.version);
-  if (lines.length > 0)
+  if (lines.length > 0) {
     return materialsOf(lines).map(({ class: name, unit, min, max }) => ({
       name,
       label: `Total ${name} used (optional)`,
@@ -106,6 +107,7 @@ async function usedFieldsOf(client: TaskClient, job: Job): Promise<readonly Quan
       unit: familiarUnit(max, unit),
       required: false,
     }));
+  }
   const reserved = await Promise.all(
     job.lots.filter((it) => it.reserved > 0).map((it) => client.require(lots, it.lot)),
   );

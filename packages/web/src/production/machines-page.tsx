@@ -80,14 +80,16 @@ function Workload({ id }: { readonly id: Id<"mach"> }) {
 }
 
 function MachineStatus({ id, record: { status, kind, calibratedUntil, owner } }: Found<"mach", Machine>) {
-  if (!isMe(useMe(), owner))
+  if (!isMe(useMe(), owner)) {
     return (
       <TwoLines first={<Badge tone="info">Offered to you</Badge>} second={<ParticipantLink id={owner} />} />
     );
+  }
   if (status !== "ACTIVE") return <Badge tone="warning">{humanize(status)}</Badge>;
   if (kind !== "instrument") return <Workload id={id} />;
-  if (calibratedUntil === undefined || dateOf(calibratedUntil) <= new Date())
+  if (calibratedUntil === undefined || dateOf(calibratedUntil) <= new Date()) {
     return <TwoLines first={<Badge tone="warning">Not calibrated</Badge>} second="Ask an auditor" />;
+  }
   const until = (
     <>
       Expires <Time value={calibratedUntil} relative />

@@ -74,7 +74,9 @@ function OfferForDesign({ design }: { readonly design: string }) {
 }
 
 function OfferForm({ id, version: { currency, policy }, machines }: Awaited<ReturnType<typeof readChoices>>) {
-  const [{ route }, start, options] = [useLocation(), useStartTask(), machines.map(machineOption)];
+  const { route } = useLocation();
+  const start = useStartTask();
+  const options = machines.map(machineOption);
   const fields = useTaskFields(createOffer, {
     fixed: { version: idToText("vers", id), currency, ...(policy === "private" && { isFirm: "" }) },
     initial: { machine: options[0]?.value },

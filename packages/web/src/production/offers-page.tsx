@@ -69,7 +69,8 @@ function OfferNote({ offer: { agreement, priceSeq, firm } }: { readonly offer: O
   const client = useClient();
   const inputs = [client, idToText("vers", agreement.version)];
   const version = valueOfLoad(useLoad(() => client.require(designVersions, agreement.version), inputs));
-  if (version !== undefined && version.priceSeq !== priceSeq)
+  if (version !== undefined && version.priceSeq !== priceSeq) {
     return <Badge tone="warning">Void: the royalty changed</Badge>;
+  }
   return <>{firm ? "Orders are accepted automatically" : "You accept each order"}</>;
 }

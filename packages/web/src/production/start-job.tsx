@@ -67,7 +67,7 @@ export function StartJob(props: StartJobProps) {
 function StartJobIfEquipped(props: StartJobProps & Resources) {
   const { machines, lots, model, materials } = props;
   const [first] = machines;
-  if (first === undefined)
+  if (first === undefined) {
     return (
       <Notice
         tone="warning"
@@ -76,13 +76,15 @@ function StartJobIfEquipped(props: StartJobProps & Resources) {
         <a href="/workshop">Register one in your workshop.</a>
       </Notice>
     );
+  }
   const lacking = materials.find((it) => it.min > 0 && !lots.some(({ record }) => record.class === it.class));
-  if (lacking !== undefined)
+  if (lacking !== undefined) {
     return (
       <Notice tone="warning" title={`You have no ${lacking.class} in stock`}>
         Ask a supplier to send you a lot, and <a href="/shipments">receive the shipment</a>.
       </Notice>
     );
+  }
   return <StartJobForm {...props} first={first} />;
 }
 
@@ -100,8 +102,9 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   );
   // Without a chosen lot, the task would choose one itself.
   const provide = () => {
-    if (unchosen !== undefined)
+    if (unchosen !== undefined) {
       throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
+    }
     return {};
   };
   const fixed = {

@@ -140,7 +140,8 @@ function ArrivingList({ all }: { readonly all: readonly Arriving[] }) {
 }
 
 function WithoutOrder() {
-  const [start, { route }] = [useStartTask(), useLocation()];
+  const start = useStartTask();
+  const { route } = useLocation();
   const task = purchasing.receiveShipment;
   const fields = useTaskFields(task, { required: ["from", "lines"] });
   const submit = () =>
@@ -160,7 +161,9 @@ function WithoutOrder() {
 }
 
 function Overview() {
-  const [client, { route }, linked] = [useClient(), useLocation(), useRoute().params["sscc"]];
+  const client = useClient();
+  const { route } = useLocation();
+  const linked = useRoute().params["sscc"];
   const [unlocks, setUnlocks] = useState(0);
   const open = async (code: string) => {
     const { id } = await purchasing.findShipmentByScan(client, code);
@@ -188,8 +191,9 @@ function Overview() {
 
 function Chosen({ read, source }: { readonly read: typeof readOrder; readonly source: string }) {
   const load = useRead((client) => read(client, source), [source]);
-  if (load.status !== "done")
+  if (load.status !== "done") {
     return <PendingPage title="Receive goods" back={BACK_TO_EXPECTED} load={load} />;
+  }
   return <ReceiptForm key={source} {...load.value} />;
 }
 
@@ -197,8 +201,9 @@ function Chosen({ read, source }: { readonly read: typeof readOrder; readonly so
 export function ExpectedPage() {
   // A suggested task passes its record as `shipment`, which can also be an order.
   const { shipment, order = shipment, despatch } = useLocation().query;
-  if (shipment?.startsWith("ship1"))
+  if (shipment?.startsWith("ship1")) {
     return <Redirect to={`/shipments/${encodeURIComponent(shipment)}/receive`} />;
+  }
   if (order === "none") return <WithoutOrder />;
   if (order) return <Chosen read={readOrder} source={order} />;
   if (despatch) return <Chosen read={readDespatch} source={despatch} />;

@@ -26,7 +26,8 @@ function Despatch({ reference }: { readonly reference: string }) {
   );
   const title = `Shipment ${reference}`;
   if (load.status !== "done") return <PendingPage title={title} back={BACK} load={load} />;
-  const [outside, delivery] = [load.value, reference];
+  const outside = load.value;
+  const delivery = reference;
   const data = { outside };
   const isOutside = outside.items.some((it) => quantityOutside(it) > 0);
   const receive = `/receive?${new URLSearchParams({ despatch: reference })}`;

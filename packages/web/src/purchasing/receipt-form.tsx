@@ -47,7 +47,8 @@ export interface Receipt {
 }
 
 export function ReceiptForm({ kind, source, reference, partner, expected, warnings = [], next }: Receipt) {
-  const [start, { route }] = [useStartTask(), useLocation()];
+  const start = useStartTask();
+  const { route } = useLocation();
   const fields = useTaskFields(receiveShipment, {
     fixed: { shipment: source },
     required: kind === "return" ? ["reason"] : [],
@@ -62,8 +63,9 @@ export function ReceiptForm({ kind, source, reference, partner, expected, warnin
   const open = expected.filter((it) => it.open > 0);
   const submit = () => {
     const arrived = open.filter((it) => !/^[0.,\s]*[a-z]*$/i.test(quantityOf(it).value));
-    if (arrived.length === 0 && kind !== "subcontract")
+    if (arrived.length === 0 && kind !== "subcontract") {
       throw new InputError("every quantity is zero", "Enter what has arrived.");
+    }
     const rows = arrived.map((it) =>
       joinRow(ROWS.receiptLine.columns, [
         `line ${it.line + 1}`,

@@ -131,7 +131,8 @@ function Receiving({
   warnings,
   packing,
 }: ShipmentView & { readonly packing: Packing }) {
-  const [{ path, query, route }, start] = [useLocation(), useStartTask()];
+  const { path, query, route } = useLocation();
+  const start = useStartTask();
   const storageKey = `touchmark.receipt.${idToText("ship", id)}`;
   // A phone's camera app opens each Digital Link in a new tab, so each change starts from the stored checks.
   const stored = (): Checks => JSON.parse(localStorage.getItem(storageKey) ?? "{}");
@@ -141,11 +142,12 @@ function Receiving({
   const current = findPackage(packing, query["sscc"])?.pallet;
   const open = (code: string) => {
     const sscc = parseSscc(code);
-    if (findPackage(packing, sscc) === undefined)
+    if (findPackage(packing, sscc) === undefined) {
       throw new InputError(
         `${sscc} is not in this shipment`,
         "Set it aside, and scan it under Receive goods.",
       );
+    }
     route(`${path}?sscc=${sscc}`, true);
   };
   const save = (sscc: string, check: Check | undefined) => {
@@ -217,7 +219,8 @@ function Receiving({
 }
 
 export function ReceivePage() {
-  const [{ params, query }, me] = [useRoute(), useMe()];
+  const { params, query } = useRoute();
+  const me = useMe();
   const id = params["shipment"];
   const load = useLiveRead((client) => readShipmentView(client, parseId("ship", id), me));
   if (load.status !== "done") return <PendingPage title="Receive goods" back={BACK} load={load} />;

@@ -42,7 +42,8 @@ const COLUMNS = webColumns(SHIPMENT_COLUMNS, undefined, (it) =>
 );
 
 function Shipments() {
-  const [{ query, url }, form] = [useSearchQuery(), useSearchForm()];
+  const { query, url } = useSearchQuery();
+  const form = useSearchForm();
   const { q: search, role, status, after: cursor } = query;
   const typed = useAfterPause(form.text("q").value);
   useEffect(() => {

@@ -19,7 +19,8 @@ const SOURCES: Readonly<Record<string, readonly string[]>> = {
 const OPTIONS = Object.keys(SOURCES).map((value) => ({ value, label: capitalize(value) }));
 
 export function CreateRecall() {
-  const [{ route }, [source, setSource]] = [useLocation(), useState("lot")];
+  const { route } = useLocation();
+  const [source, setSource] = useState("lot");
   const unused = Object.entries(SOURCES).flatMap(([kind, names]) => (kind === source ? [] : names));
   return (
     <TaskButton

@@ -45,7 +45,8 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
 
 function Customers({ page }: { readonly page: Awaited<ReturnType<typeof recallTasks.showRecall>> }) {
   const [unlocks, setUnlocks] = useState(0);
-  const [{ id }, { isSpreading }] = [page, page.record];
+  const { id } = page;
+  const { isSpreading } = page.record;
   return (
     <>
       <Read
@@ -164,7 +165,8 @@ function readReach(client: TaskClient, id: Id<"rcll">) {
 
 /** These queries are costly for a large recall, so they run again with each block only while it spreads. */
 function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
-  const [me, recall] = [useMe(), idToText("rcll", id)];
+  const me = useMe();
+  const recall = idToText("rcll", id);
   const load = useRead((client) => readReach(client, id), [recall], isSpreading);
   const remedyCell = ({ id: unit, remedy, isInPart, owner }: RecalledUnit) => {
     if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;

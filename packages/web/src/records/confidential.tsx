@@ -19,17 +19,19 @@ export function Confidential({ label, find, only }: ConfidentialProps) {
   const [values, setValues] = useState<ConfidentialValues>();
   const read = async (client: TaskClient) => {
     const file = await find(client);
-    if (file === undefined)
+    if (file === undefined) {
       throw new InputError("this content is not available to you", "Ask its author for it.");
+    }
     return await client.run("file.read", file, (run) => readConfidential(client, file, run));
   };
   if (values !== undefined && only !== undefined) return <bdi>{values[only]}</bdi>;
-  if (values !== undefined)
+  if (values !== undefined) {
     return (
       <Details
         items={Object.entries(values).map(([name, it]) => [capitalize(name), it !== "" && <bdi>{it}</bdi>])}
       />
     );
+  }
   return (
     <ActionButton
       small

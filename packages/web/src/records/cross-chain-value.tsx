@@ -8,8 +8,9 @@ import { countOf } from "../ui/text.ts";
 export function crossChainValue(shape: Shape, json: Readonly<Record<string, Json>>): ComponentChildren {
   const { kind, id, height, signers } = json;
   if (shape === stateProof.shape) return "Merkle proof";
-  if (shape === chainCertificate.shape && Array.isArray(signers))
+  if (shape === chainCertificate.shape && Array.isArray(signers)) {
     return `Block ${height} of the other chain, signed by ${countOf(signers.length, "validator")}`;
+  }
   if (shape !== disclosureSubject.shape) return undefined;
   return (
     <>

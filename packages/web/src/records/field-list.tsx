@@ -56,7 +56,8 @@ function Measure({ value, isMoney, context, code }: MeasureProps) {
       related === undefined ? undefined : await readUnitsOf(client, related, code),
     ),
   );
-  const [currency, unit] = [context.currency ?? found?.currency, context.unit ?? found?.unit];
+  const currency = context.currency ?? found?.currency;
+  const unit = context.unit ?? found?.unit;
   if (isMoney && currency !== undefined) return <Money amount={value} currency={currency} />;
   if (!isMoney && unit !== undefined) return <>{quantityText(value, unit)}</>;
   return <>{`${value.toLocaleString("en-GB")}${isMoney && value > 0 ? " minor units" : ""}`}</>;
@@ -97,15 +98,17 @@ function kindLabel(kinds: Readonly<Record<string, FieldShapes>>, { kind }: JsonO
 
 export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "optional") return <Value shape={shape.of} json={json} context={context} />;
-  if (shape.kind === "list" && Array.isArray(json))
+  if (shape.kind === "list" && Array.isArray(json)) {
     return <ListValue shape={shape.of} items={json} context={context} />;
-  if (shape.kind === "variant" && isObject(json) && Object.keys(json).join() === "kind,id")
+  }
+  if (shape.kind === "variant" && isObject(json) && Object.keys(json).join() === "kind,id") {
     return (
       <>
         {kindLabel(shape.kinds, json)} <RecordLink id={`${json["id"]}`} />
       </>
     );
-  if (isObject(json))
+  }
+  if (isObject(json)) {
     return (
       crossChainValue(shape, json) ?? (
         <>
@@ -114,9 +117,11 @@ export function Value({ shape, json, context = {} }: ValueProps) {
         </>
       )
     );
+  }
   const isMoney = shape === Amount.schema.shape;
-  if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape))
+  if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape)) {
     return <Measure value={json} isMoney={isMoney} context={context} />;
+  }
   return <Scalar shape={shape} json={json} />;
 }
 
@@ -148,12 +153,20 @@ function FieldValue({
   json,
   context,
 }: ValueProps & { readonly name: string; readonly context: Context }) {
-  if (name === "ops" && Array.isArray(json) && json.length > 0 && json.every((it) => typeof it === "number"))
+  if (
+    name === "ops" &&
+    Array.isArray(json) &&
+    json.length > 0 &&
+    json.every((it) => typeof it === "number")
+  ) {
     return <>{json.map(operationName).join(", ")}</>;
-  if (MEASURED_FIELDS.includes(name) && typeof json === "number" && context.unit !== undefined)
+  }
+  if (MEASURED_FIELDS.includes(name) && typeof json === "number" && context.unit !== undefined) {
     return <>{quantityText(json, context.unit)}</>;
-  if (name === "left" && typeof json === "number" && context.currency !== undefined)
+  }
+  if (name === "left" && typeof json === "number" && context.currency !== undefined) {
     return <Money amount={json} currency={context.currency} />;
+  }
   return <Value shape={shape} json={json} context={context} />;
 }
 
@@ -176,12 +189,13 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
   const shapes = shape.kind === "tuple" ? shape.fields : (variant ?? {});
   const context = contextOf(shapes, json, outer);
   const { code, value: measured } = json;
-  if (typeof code === "string" && typeof measured === "number")
+  if (typeof code === "string" && typeof measured === "number") {
     return (
       <>
         <bdi>{code}</bdi>: <Measure value={measured} isMoney={false} context={context} code={code} />
       </>
     );
+  }
   const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
     const value = json[name];
     if (value === undefined) return [];

@@ -9,11 +9,12 @@ export function recordHref(id: string): string {
 /** Parses an id from a URL. Call it inside `useLoad`, which shows the error. */
 export function parseId<Kind extends IdKind>(kind: Kind, text: string | undefined): Id<Kind> {
   const id = idFromText(kind, text ?? "");
-  if (isRejection(id))
+  if (isRejection(id)) {
     throw new InputError(
       "this address has no valid id",
       "Check that you copied the whole link.",
       "NOT_FOUND",
     );
+  }
   return id;
 }

@@ -9,11 +9,12 @@ import { Notice } from "../ui/notice.tsx";
 /** OP-2: a page reads without the user's key, so it has only the partners' numbers until the user unlocks it. */
 export function LockedPartnerNames({ onUnlock }: { readonly onUnlock: () => void }) {
   const unlock = async (client: TaskClient) => {
-    if ((await listPartners(client, {})).isLocked)
+    if ((await listPartners(client, {})).isLocked) {
       throw new InputError(
         "your key cannot decrypt the names",
         "Ask your company to share its list of partners with you.",
       );
+    }
     onUnlock();
   };
   return (

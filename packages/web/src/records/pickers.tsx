@@ -25,7 +25,8 @@ export function useOptions(search: Search, text: string | undefined) {
 
 /** The value is that of the chosen option, or the typed name or id. Only proven texts describe an id. */
 export function Picker({ search, ...props }: ValueProps<string> & { readonly search: Search }) {
-  const [[isOpen, setOpen], [chosen, setChosen]] = [useState(false), useState<PickerOption>()];
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState<PickerOption>();
   const { value } = props;
   const id = entityOfId(value) && value;
   const name = useRecordName(id ?? "");

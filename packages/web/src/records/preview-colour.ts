@@ -5,7 +5,8 @@ import { createContext } from "preact";
 export const PreviewColour = createContext("");
 
 /** No material is as dark or as bright as a screen, and shading needs some range on both sides. */
-const [DARKEST, BRIGHTEST] = [62, 232];
+const DARKEST = 62;
+const BRIGHTEST = 232;
 
 /** Makers name colours freely, so "Galaxy black" is black. Undefined if no word is a CSS colour. */
 export function colourNamed(name: string): Colour | undefined {

@@ -48,8 +48,9 @@ const toneOf = (kind: Warning["kind"]) =>
 /** The children appear only once the node has reported that there is no warning. */
 export function WarningBadges({ of, children }: WarningProps & { readonly children?: ComponentChildren }) {
   const load = useWarnings(of);
-  if (load.status !== "done")
+  if (load.status !== "done") {
     return <>{children && (load.status === "loading" ? <LoadingText /> : <Badge>Unknown</Badge>)}</>;
+  }
   const badges = [...new Set(load.value.map((it) => it.kind))].map((kind) => (
     <>
       {" "}

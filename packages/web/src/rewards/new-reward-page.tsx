@@ -12,7 +12,9 @@ const BUDGET = ["currency", "ends", "budget", "cap"];
 const REVIEW = ["attestors", "reviewWithin"];
 
 function NewRewardForm() {
-  const [{ route }, fields, start] = [useLocation(), useTaskFields(createReward), useStartTask()];
+  const { route } = useLocation();
+  const fields = useTaskFields(createReward);
+  const start = useStartTask();
   const onDone = (report: TaskResult) => route(`/rewards/${report.fields["reward"]}`);
   return (
     <Form

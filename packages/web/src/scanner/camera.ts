@@ -22,8 +22,9 @@ async function decode(frame: ImageData): Promise<readonly string[]> {
   if (
     typeof BarcodeDetector !== "undefined" &&
     (await BarcodeDetector.getSupportedFormats()).includes("code_128")
-  )
+  ) {
     return (await new BarcodeDetector().detect(frame)).map((it) => it.rawValue);
+  }
   const { promise, resolve, reject } = Promise.withResolvers<readonly string[]>();
   worker ??= startWorker();
   worker.onmessage = ({ data }) => resolve(data);

@@ -30,7 +30,8 @@ export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, keepsText
   const [text, setText] = useState("");
   const [isCameraOn, setCameraOn] = useState(false);
   const [error, setError] = useState<unknown>();
-  const [field, video] = [useRef<HTMLDivElement>(null), useRef<HTMLVideoElement>(null)];
+  const field = useRef<HTMLDivElement>(null);
+  const video = useRef<HTMLVideoElement>(null);
   const submit = async (code: string | Promise<string>, signal?: AbortSignal) => {
     // The next scan replaces a selected text.
     if (keepsText && !signal) field.current?.querySelector("input")?.select();
@@ -53,8 +54,9 @@ export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, keepsText
   useEffect(() => {
     const focus = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
       const isElsewhere = target instanceof Element && target.closest("input, textarea, select, dialog");
-      if (/^\S$/.test(key) && !ctrlKey && !metaKey && !isElsewhere)
+      if (/^\S$/.test(key) && !ctrlKey && !metaKey && !isElsewhere) {
         field.current?.querySelector("input")?.focus();
+      }
     };
     addEventListener("keydown", focus);
     return () => removeEventListener("keydown", focus);

@@ -154,7 +154,8 @@ function Sections({ view }: { readonly view: UnitView }) {
 /** The chart needs evenly spaced times, so each step shows the last total within it. */
 function inSteps(points: readonly MeterPoint[]) {
   const moments = points.map((it) => dateOf(it.time).getTime());
-  const [start, end] = [moments.reduce((a, b) => Math.min(a, b)), moments.reduce((a, b) => Math.max(a, b))];
+  const start = moments.reduce((a, b) => Math.min(a, b));
+  const end = moments.reduce((a, b) => Math.max(a, b));
   const stepMs = Math.max(1, Math.ceil((end - start) / CHART_STEPS));
   const totals = new Map(
     points.map((it, at) => [Math.round(((moments[at] ?? start) - start) / stepMs), it.total]),

@@ -15,7 +15,8 @@ function veto(connection: Connection): Promise<void> {
 }
 
 export function AccountNotices() {
-  const [connection, workplace] = [useConnection(), useWorkplace()];
+  const connection = useConnection();
+  const workplace = useWorkplace();
   if (connection === undefined) return null;
   const { recovery } = connection.record;
   const isManaged = connection.key.kind === "device";

@@ -22,7 +22,8 @@ import "./shell.css";
 const APP_PATHS = /^\/(?!p\/|v1\/)/;
 
 function Shell() {
-  const [{ path }, traits] = [useLocation(), useTraits()];
+  const { path } = useLocation();
+  const traits = useTraits();
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
   const previousPath = useRef(path);
@@ -90,12 +91,13 @@ function Shell() {
 }
 
 export function App() {
-  if (isInChannel())
+  if (isInChannel()) {
     return (
       <ChannelLocation>
         <Shell />
       </ChannelLocation>
     );
+  }
   return (
     <LocationProvider scope={APP_PATHS}>
       <Shell />

@@ -13,8 +13,9 @@ export function keepLinksInChannel(): void {
   const next = options.vnode;
   options.vnode = (vnode) => {
     const { type, props } = vnode;
-    if (type === "a" && "href" in props && typeof props.href === "string" && props.href.startsWith("/"))
+    if (type === "a" && "href" in props && typeof props.href === "string" && props.href.startsWith("/")) {
       props.href = addressOn(currentChain(), props.href);
+    }
     next?.(vnode);
   };
 }

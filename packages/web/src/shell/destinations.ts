@@ -67,8 +67,9 @@ export function menuPages(): readonly Destination[] {
 
 export function isShownTo(traits: readonly Trait[], destination: Destination): boolean {
   const { href, menu, shownTo, departments = [] } = destination;
-  if (traits.includes("department") && menu[0] !== "Account")
+  if (traits.includes("department") && menu[0] !== "Account") {
     return departments === "all" || departments.some((it) => traits.includes(`department ${it}`));
+  }
   return traits.includes(`party ${href}`) || shownTo.some((it) => traits.includes(it));
 }
 
@@ -99,8 +100,9 @@ export function traitsOf(
   if (me.roles.length > 0) traits.push("business");
   if (isFactory(me)) traits.push("factory");
   if (me.roles.length > 0 || staffRoles !== undefined) traits.push("home");
-  if (staffRoles?.every((role) => DEPARTMENTS.some((it) => it === role)))
+  if (staffRoles?.every((role) => DEPARTMENTS.some((it) => it === role))) {
     traits.push("department", ...staffRoles.map((it) => `department ${it}` as const));
+  }
   if (isInChannel() || savedChannels().length > 0) traits.push("channels");
   return traits;
 }

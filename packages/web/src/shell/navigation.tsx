@@ -25,7 +25,8 @@ interface TraitProps {
 
 /** Reads again on the first new page after a new block, which is far less often than on each block. */
 export function useTraits(): readonly Trait[] {
-  const [me, { path }] = [useMe(), useLocation()];
+  const me = useMe();
+  const { path } = useLocation();
   const load = useRead((client) => readTraits(client, me), [me?.idText, me?.isVerified]);
   const readAt = useRef(ledgerRevision.peek());
   useEffect(() => {

@@ -28,8 +28,11 @@ export function SearchDialog({
   readonly traits: readonly Trait[];
   readonly onClose: () => void;
 }) {
-  const [[text, setText], { route }, { isMine }] = [useState(""), useLocation(), useTaskFilter()];
-  const [tasks, records] = [useTasks(), useOptions(findRecords, text)];
+  const [text, setText] = useState("");
+  const { route } = useLocation();
+  const { isMine } = useTaskFilter();
+  const tasks = useTasks();
+  const records = useOptions(findRecords, text);
   const pages = [...menuPages(), ...accountPages()].filter((it) => text !== "" || isShownTo(traits, it));
   const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
   // Records arrive last, so only an exact number moves before the options that the user is already reading.

@@ -47,8 +47,9 @@ interface CheckoutProps {
 }
 
 export function CheckoutPage() {
-  const [checkout, me] = [savedCheckout.value, useMe()];
-  if (checkout === undefined)
+  const checkout = savedCheckout.value;
+  const me = useMe();
+  if (checkout === undefined) {
     return (
       <Page title="Checkout">
         <EmptyCard
@@ -61,6 +62,7 @@ export function CheckoutPage() {
         </EmptyCard>
       </Page>
     );
+  }
   const { goods } = checkout;
   const href = goods.kind === "design" ? `/designs/${idToText("vers", goods.version)}` : "/upload";
   return (
@@ -77,7 +79,8 @@ export function CheckoutPage() {
 type PlaceOrder = (agreed: OrderAttempt) => Promise<void>;
 
 function CheckoutOrFinish({ checkout }: CheckoutProps) {
-  const [act, { route }] = [useAction(), useLocation()];
+  const act = useAction();
+  const { route } = useLocation();
   const unfinished = useRead(async (client) => {
     const current = savedCheckout.peek() ?? checkout;
     return (
@@ -164,7 +167,8 @@ const hasJustSignedUp = signal(false);
 
 function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: PlaceOrder }) {
   const { address, ticket } = checkout;
-  const [act, isStaff] = [useAction(), useWorkplace() !== undefined];
+  const act = useAction();
+  const isStaff = useWorkplace() !== undefined;
   const [hasSaveFailed, setSaveFailed] = useState(false);
   const isSignedIn = useMe() !== undefined;
   const addressForm = useRef<HTMLFormElement>(null);

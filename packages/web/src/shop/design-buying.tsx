@@ -14,8 +14,9 @@ export function DesignBuying(props: BuyingProps) {
   const market = useMarket();
   const part = useMemo(() => designPart(version, metadata), [version, metadata]);
   if (market.status === "loading") return <Loading />;
-  if (market.status === "failed")
+  if (market.status === "failed") {
     return props.withoutPrices(<LoadFailure error={market.error} onRetry={market.reload} />);
+  }
   if (typeof part === "string" || market.value.isEmpty) return props.withoutPrices();
   return <PricedDesign {...props} market={market.value} part={part} />;
 }

@@ -55,7 +55,9 @@ export async function unfinishedAttempt(
 
 /** Returns the function that goes to the checkout with a maker's price. */
 export function useStartCheckout(goods: Checkout["goods"], file?: File) {
-  const [client, act, { route }] = [useClient(), useAction(), useLocation()];
+  const client = useClient();
+  const act = useAction();
+  const { route } = useLocation();
   const start = async ({ cardId: card, material, colour }: MakerQuote, quantity: number): Promise<void> => {
     const earlier = await readCheckout();
     if (earlier !== undefined && (await unfinishedAttempt(client, earlier)) !== undefined) {

@@ -44,8 +44,9 @@ function isSameGoods(a: Goods, b: Goods): boolean {
 /** A buyer who comes back from the checkout keeps the earlier choices. */
 function initialOptions(goods: Goods): Options {
   const saved = savedCheckout.peek();
-  if (saved === undefined || !isSameGoods(saved.goods, goods))
+  if (saved === undefined || !isSameGoods(saved.goods, goods)) {
     return { material: "", colour: "", quantity: "1" };
+  }
   return { material: saved.material, colour: saved.colour, quantity: `${saved.quantity}` };
 }
 

@@ -29,7 +29,8 @@ async function restore(client: TaskClient, file: File | undefined) {
   const shared = await findSharedCheckout(client);
   if (shared === undefined) return local?.ticket === undefined ? "none" : "ready";
   if (local?.ticket && equalBytes(local.ticket, shared.ticket)) return "ready";
-  const [{ goods }, checkout] = [shared, { ...shared, id: newCheckoutId(), startedAt: Date.now() }];
+  const { goods } = shared;
+  const checkout = { ...shared, id: newCheckoutId(), startedAt: Date.now() };
   setDestination(shared.address.country);
   if (goods.kind === "design") await saveCheckout({ ...checkout, goods }, undefined);
   else {
@@ -41,7 +42,9 @@ async function restore(client: TaskClient, file: File | undefined) {
 }
 
 export function SavedCheckoutPage() {
-  const [me, { route }, [file, setFile]] = [useMe(), useLocation(), useState<File>()];
+  const me = useMe();
+  const { route } = useLocation();
+  const [file, setFile] = useState<File>();
   const load = useRead(async (client) => me && (await restore(client, file)), [file]);
   const next = me === undefined ? signInLink() : valueOfLoad(load) === "ready" && "/checkout";
   useEffect(() => void (next && route(next, true)), [next]);

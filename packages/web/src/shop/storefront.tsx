@@ -17,7 +17,8 @@ import { ResumeNotice } from "./resume-notice.tsx";
 
 /** The lowest price for one unit, delivered to the visitor's country. */
 function FromPrice({ version, market }: { readonly version: Id<"vers">; readonly market: Load<Market> }) {
-  const [{ country }, cards] = [destination.value, valueOfLoad(market)];
+  const { country } = destination.value;
+  const cards = valueOfLoad(market);
   const lowest = useRead(
     async (client) => {
       if (cards === undefined) return undefined;

@@ -25,7 +25,8 @@ async function readSavedPart() {
 export function UploadPage() {
   const saved = useLoad(readSavedPart, []);
   const [uploaded, setUploaded] = useState<UploadedPart>();
-  const [market, [colour, setColour]] = [useMarket(), useState("")];
+  const market = useMarket();
+  const [colour, setColour] = useState("");
   return (
     <Page
       title="Upload for a price"

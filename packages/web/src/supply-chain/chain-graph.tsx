@@ -93,8 +93,10 @@ function layOut(chain: SupplyChain) {
 export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
   const { size, boxes, arrows } = useMemo(() => layOut(chain), [chain]);
   const frame = useRef<HTMLDivElement>(null);
-  const [[zoom, setZoom], [frameWidth, setFrameWidth]] = [useState(1), useState(size.width)];
-  const [[open, setOpen], [active, setActive]] = [useState<ChainBox>(), useState<ChainBox>()];
+  const [zoom, setZoom] = useState(1);
+  const [frameWidth, setFrameWidth] = useState(size.width);
+  const [open, setOpen] = useState<ChainBox>();
+  const [active, setActive] = useState<ChainBox>();
   const zoomTo = (wanted: number, min = ZOOM.min) => setZoom(Math.max(min, Math.min(ZOOM.max, wanted)));
   const fitFrame = (min?: number) => zoomTo(Math.min(1, frameWidth / size.width), min);
   const rootX = boxes.find((it) => it.box.first === chain.root)?.x ?? 0;

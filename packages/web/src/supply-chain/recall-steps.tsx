@@ -76,11 +76,9 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
   // A total of the stock that was found would hide the stock that was not.
   const isComplete = chain.gaps.length === 0;
   const having = (...statuses: string[]) => stock.filter((it) => statuses.includes(it.record?.status ?? ""));
-  const [open, held, others] = [
-    having("OPEN"),
-    having("QUARANTINED", "BLOCKED"),
-    having("OFFERED", "MADE", "LIVE"),
-  ];
+  const open = having("OPEN");
+  const held = having("QUARANTINED", "BLOCKED");
+  const others = having("OFFERED", "MADE", "LIVE");
   const total = isComplete ? stockText(stock) : "The trace is incomplete, so more stock may be affected.";
   return (
     <Card title="Your stock" description={stock.length === 0 && isComplete ? "None was found." : total}>
@@ -100,8 +98,9 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
 }
 
 function scopeText({ root, origins }: SupplyChain, sources: readonly ChainNode[]): string {
-  if (sources.length === 0)
+  if (sources.length === 0) {
     return "You have made nothing from these goods. Ask their producer to recall them.";
+  }
   const subject = origins ? "the whole batch" : `this ${root.kind === "batch" ? "lot" : root.kind}`;
   if (sources.includes(root)) return `A recall covers ${subject} and everything made from it.`;
   const covered =
@@ -139,7 +138,8 @@ function Progress({ recall, chain }: { readonly recall: string; readonly chain: 
 }
 
 export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {
-  const [canSend, isStaff] = [useCanSend("recall.open"), useWorkplace() !== undefined];
+  const canSend = useCanSend("recall.open");
+  const isStaff = useWorkplace() !== undefined;
   const marks = affected.flatMap(recallsOf);
   const remaining = products.filter((it) => recallsOf(it).length === 0);
   const isRecalled = marks.length > 0 && remaining.length === 0;

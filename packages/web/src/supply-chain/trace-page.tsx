@@ -43,10 +43,13 @@ async function readPage(client: TaskClient, text: string, options: { limit: numb
 }
 
 export function TracePage() {
-  const [me, { params, query }] = [useMe(), useRoute()];
-  const [{ goods = "" }, isSingleLot] = [params, query["scope"] === "lot"];
-  if (me !== undefined)
+  const me = useMe();
+  const { params, query } = useRoute();
+  const { goods = "" } = params;
+  const isSingleLot = query["scope"] === "lot";
+  if (me !== undefined) {
     return <Trace key={`${goods} ${isSingleLot}`} text={goods} isSingleLot={isSingleLot} />;
+  }
   return (
     <Page title={TITLE}>
       <SignedIn to="trace your goods">{() => null}</SignedIn>

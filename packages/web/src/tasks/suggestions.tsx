@@ -13,13 +13,15 @@ import { recordHref } from "../records/ids.ts";
 async function suggestedLink(suggestion: Suggestion) {
   const { task: name, record } = suggestion;
   // A despatch to an outside partner has no id.
-  if (name === "shipment.show" && record !== undefined && entityOfId(record) === undefined)
+  if (name === "shipment.show" && record !== undefined && entityOfId(record) === undefined) {
     return { href: `/despatch?${new URLSearchParams({ reference: record })}`, text: "Open the shipment" };
+  }
   const task = await findTask(name);
-  if (task === undefined)
+  if (task === undefined) {
     return record !== undefined && name.endsWith(".show")
       ? { href: recordHref(record), text: "See the details" }
       : undefined;
+  }
   const query = new URLSearchParams(suggestedEntries(task, suggestion));
   const page = findDeclared((it) => it.taskPages, name) ?? `/tasks/${name}`;
   return { href: `${page}?${query}`, text: task.title };
@@ -47,12 +49,13 @@ export function FixButton({ error }: { readonly error: unknown }) {
   const fix = error instanceof InputError || error instanceof TransactionError ? error.fix : undefined;
   const link = valueOfLoad(useLoad(async () => fix && (await suggestedLink(fix)), [fix]));
   if (link === undefined) return null;
-  if (fix?.by !== undefined)
+  if (fix?.by !== undefined) {
     return (
       <p class="muted small">
         Next step for {fix.by}: {link.text}.
       </p>
     );
+  }
   return (
     <a class="button button-primary" href={link.href} onClick={closeAction}>
       {link.text}

@@ -75,7 +75,8 @@ export function TaskForm(
   props: TaskProps & { readonly onCancel?: () => void; readonly children?: ComponentChildren },
 ) {
   const { task, onCancel, children } = props;
-  const [fields, start] = [useTaskFields(task, props), useStartTask()];
+  const fields = useTaskFields(task, props);
+  const start = useStartTask();
   const record = props.fixed?.[recordFieldOf(task)?.name ?? ""];
   return (
     <Form
@@ -110,8 +111,10 @@ interface CheckedProps<T extends AnyTask> extends Omit<TaskButtonProps, "task" |
 export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | null;
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
-  const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
-  const [{ fixed = {} }, [first]] = [props, tasks];
+  const [openName, setOpenName] = useState<string>();
+  const start = useStartTask();
+  const { fixed = {} } = props;
+  const [first] = tasks;
   const isPermitted = useIsPermitted();
   if (!tasks.some((it) => it.operations.length === 0 || isPermitted(it))) return null;
   // The dialog stays open if one of the page's own controls replaces the task.
@@ -173,7 +176,9 @@ export function RecordTasks<K, V>({
   primary = [],
   ...props
 }: RecordTasksProps<K, V>) {
-  const [client, me, idText] = [useClient(), useMe(), `${toJson(entity.key, id)}`];
+  const client = useClient();
+  const me = useMe();
+  const idText = `${toJson(entity.key, id)}`;
   // The page reads its record again after each block. The buttons stay while their tasks are checked again.
   const latest = useRef(record);
   latest.current = record;

@@ -52,13 +52,14 @@ function OptionsControl({ field, load, ...props }: OptionsProps) {
   // A link can set a value that is not listed. The user must see it, because the task receives it.
   const unlisted = chosen.filter((it) => it !== "" && !loaded?.some(({ value }) => value === it));
   const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
-  if (!field.options.isList)
+  if (!field.options.isList) {
     return (
       <Select
         {...props}
         options={[{ value: "", label: props.required ? "Choose one" : "Not set" }, ...options]}
       />
     );
+  }
   const values = options.map((it) => it.value);
   const toggle = (value: string, isSet: boolean) =>
     props.onChange(values.filter((it) => (it === value ? isSet : chosen.includes(it))).join("\n"));
@@ -89,19 +90,22 @@ function FieldControl({ field, editor, entries, onChange, currency, goods, requi
       <FileField {...shared} {...accept} multiple={isList} onChange={(it) => onChange(it.map(fileInputOf))} />
     );
   }
-  if (editor.kind === "flag")
+  if (editor.kind === "flag") {
     return (
       <Checkbox {...shared} value={text.value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />
     );
+  }
   if (editor.kind === "options") return <OptionsControl {...text} field={field} load={editor.load} />;
-  if (editor.kind === "choice" && isList)
+  if (editor.kind === "choice" && isList) {
     return <OptionsControl {...text} field={field} load={() => optionsOf(editor.choices)} />;
-  if (editor.kind === "currency")
+  }
+  if (editor.kind === "currency") {
     return (
       codes.length > 1 && (
         <Select {...text} options={[{ value: "", label: "Automatic" }, ...optionsOf(codes)]} />
       )
     );
+  }
   if (editor.kind === "row") return <Rows {...text} editor={editor} isList={isList} />;
   if (isList || editor.kind === "paragraph") return <TextArea {...text} />;
   return <ValueControl {...text} editor={editor} goods={goods} />;

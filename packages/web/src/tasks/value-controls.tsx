@@ -93,7 +93,8 @@ type GroupProps = Pick<ValueProps<string>, "label" | "hint" | "error"> & {
 
 /** Several controls for one field. */
 export function Group({ label, hint, error, children }: GroupProps) {
-  const [id, note] = [useId(), error ?? hint];
+  const id = useId();
+  const note = error ?? hint;
   return (
     <fieldset class="stack-tight" aria-describedby={note ? id : undefined}>
       <legend>{label}</legend>

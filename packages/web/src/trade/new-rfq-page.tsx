@@ -26,7 +26,8 @@ interface RequestedDesign {
 }
 
 function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
-  const [{ route, query }, start] = [useLocation(), useStartTask()];
+  const { route, query } = useLocation();
+  const start = useStartTask();
   const { parent, quantity = "1" } = query;
   const fields = useTaskFields(createRfq, {
     fixed: { version: idToText("vers", version), currency: currency.code, parent },

@@ -14,13 +14,14 @@ export function settledNotice(order: Order, { units }: Extract<OrderOutcome, { k
   if (shippedAt === undefined) return closed("This order was not shipped, and is closed");
   if (dispute !== undefined) return closed("This order is closed after a dispute");
   if (deliveredAt === undefined) return closed("This order is closed, and its receipt was not confirmed");
-  if (units < terms.quantity)
+  if (units < terms.quantity) {
     return closed(`This order is closed with ${units} of ${terms.quantity} paid for`);
+  }
   return { title: "This order is complete", tone: "success" } as const;
 }
 
 function Ending({ view: { order, outcome, payoutNotes } }: { readonly view: OrderView }) {
-  if (outcome?.kind === "settled")
+  if (outcome?.kind === "settled") {
     return (
       <Notice {...settledNotice(order, outcome)}>
         {outcome.units === 0
@@ -28,6 +29,7 @@ function Ending({ view: { order, outcome, payoutNotes } }: { readonly view: Orde
           : "The money in escrow has been paid out."}
       </Notice>
     );
+  }
   return (
     <Notice tone="neutral" title="This order was cancelled">
       {payoutNotes.join(" ")} The buyer was refunded.

@@ -61,7 +61,7 @@ function Deadline({ next, isShop }: OutcomeProps) {
     </>
   );
   if (otherwise.kind === "cancel" || otherwise.kind === "overdue") return null;
-  if (otherwise.kind !== "settle" || otherwise.cause === "noRuling")
+  if (otherwise.kind !== "settle" || otherwise.cause === "noRuling") {
     return (
       <p>
         The money stays on hold. A ruling is due by {date}.{" "}
@@ -70,6 +70,7 @@ function Deadline({ next, isShop }: OutcomeProps) {
           : WITHOUT_RULING[otherwise.kind]}
       </p>
     );
+  }
   return otherwise.cause === "ruling" ? (
     <p>The amounts below are paid on {date}, or as soon as the buyer or the maker approves the ruling.</p>
   ) : (

@@ -40,8 +40,9 @@ function progressOf({ view, isShop }: OrderStepsProps): readonly Step[] {
     const ruled = isSettled && ruling === undefined ? [] : [step(words.ruled, ruling !== undefined)];
     return [...completed, [words.disputed, "problem"] as const, ...ruled, end].slice(-STEPS_MAX);
   }
-  if (shippedAt === undefined && (isSettled || status === "OVERDUE"))
+  if (shippedAt === undefined && (isSettled || status === "OVERDUE")) {
     return [...completed, ["Not shipped", "problem"], end];
+  }
   return [...(isSettled ? completed : usual), end];
 }
 

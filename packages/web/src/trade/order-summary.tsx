@@ -98,7 +98,8 @@ export function OrderSummary({
   readonly choices: OrderChoices;
   readonly entries: Entries | undefined;
 }) {
-  const [client, form] = [useClient(), JSON.stringify(entries)];
+  const client = useClient();
+  const form = JSON.stringify(entries);
   const typed = useAfterPause(form);
   const load = useLoad(async () => entries && (await readPreview(client, entries)), [typed]);
   // The previous amounts stay until the new ones arrive, so that the button does not move.

@@ -44,7 +44,8 @@ function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) 
 }
 
 function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
-  const [{ query, route }, start] = [useLocation(), useStartTask()];
+  const { query, route } = useLocation();
+  const start = useStartTask();
   const { id, offers, makers, currency, version } = choices;
   const offerWith = (text: string | undefined) => offers.find((it) => idToText("offr", it.id) === text);
   // A link can choose the offer or the maker. Otherwise the form starts with the cheapest offer.

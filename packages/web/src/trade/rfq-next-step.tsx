@@ -16,13 +16,14 @@ const TASKS = tasksIn(trade).filter((it) => it !== trade.chooseBid && it !== tra
 
 function Action({ view }: { readonly view: RfqView }) {
   const { id, rfq, ownBid, order } = view;
-  if (order !== undefined)
+  if (order !== undefined) {
     return (
       <ButtonLink variant="primary" href={`/orders/${idToText("ordr", order)}`}>
         View the order
       </ButtonLink>
     );
-  if (rfq.status === "REVEALING" && ownBid?.status === "SEALED")
+  }
+  if (rfq.status === "REVEALING" && ownBid?.status === "SEALED") {
     return (
       <TaskButton
         variant="primary"
@@ -30,6 +31,7 @@ function Action({ view }: { readonly view: RfqView }) {
         fixed={{ rfq: idToText("rfq", id), shouldWait: "" }}
       />
     );
+  }
   return <RecordTasks tasks={TASKS} entity={rfqs} id={id} record={rfq} primary={[trade.createBid]} />;
 }
 

@@ -60,8 +60,9 @@ function seriesOptions(element: HTMLElement, { series, formatValue }: TimeChartP
     const value = (_: uPlot, it: number | null) => (it === null ? "–" : formatValue(it));
     const common = { label, value, stroke: colour };
     if (kind === "marks") return { ...common, width: 0, points: { show: true, size: 11, fill: colour } };
-    if (kind === "level" || kind === "dashes")
+    if (kind === "level" || kind === "dashes") {
       return { ...common, dash: kind === "dashes" ? DASHES : [], points: { show: values.length === 1 } };
+    }
     const bars = kind === "bars" ? uPlot.paths.bars?.({ size: BAR_SIZE, radius: 0.15 }) : undefined;
     return bars === undefined
       ? { ...common, width: 2, points: { show: true, size: 5, fill: colour } }

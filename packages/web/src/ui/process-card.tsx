@@ -27,12 +27,13 @@ interface Row extends StepResult {
 
 /** `rows` is undefined if the bill of process is unavailable. */
 export function ProcessCard({ rows }: { readonly rows: readonly Row[] | undefined }) {
-  if (rows === undefined)
+  if (rows === undefined) {
     return (
       <Notice tone="warning" title="Process not checked">
         {PROCESS_UNAVAILABLE}
       </Notice>
     );
+  }
   if (rows.length === 0) return null;
   return (
     <Card title="Process" description="The steps that the design requires, in order.">

@@ -65,29 +65,32 @@ export function LoadFailure(props: ErrorProps) {
       Sign in
     </ButtonLink>
   );
-  if (fieldOf(props.error, "status") === UNAUTHORIZED)
+  if (fieldOf(props.error, "status") === UNAUTHORIZED) {
     return (
       <Empty icon={KeyRound} title="Sign in to see this" actions={signIn}>
         This node does not show it to visitors.
       </Empty>
     );
-  if (fieldOf(props.error, "code") === "ACCESS_DENIED")
+  }
+  if (fieldOf(props.error, "code") === "ACCESS_DENIED") {
     return (
       <Empty icon={Lock} title="You cannot see this">
         It is private to its parties, or it does not exist.
       </Empty>
     );
+  }
   return <ErrorNotice {...props} />;
 }
 
 /** Shows an error with the SDK's advice. */
 export function ErrorNotice({ error, onRetry }: ErrorProps) {
-  if (fieldOf(error, "status") === UNAUTHORIZED)
+  if (fieldOf(error, "status") === UNAUTHORIZED) {
     return (
       <Notice tone="danger" title="You are not signed in to this node">
         Your session may have ended. <a href={signInLink()}>Sign in</a>, then try again.
       </Notice>
     );
+  }
   const advice = String(fieldOf(error, "advice") ?? "");
   return (
     <Notice tone="danger" title={capitalize(error instanceof Error ? error.message : String(error))}>

@@ -29,8 +29,9 @@ import { TagActions } from "./tag-actions.tsx";
 async function readSubject(client: TaskClient, id: Id<"seal">) {
   const seal = await client.get(publicSeals, id);
   const unit = seal?.unit && (await client.get(publicUnits, seal.unit));
-  if (seal?.unit === undefined || unit === undefined)
+  if (seal?.unit === undefined || unit === undefined) {
     throw new InputError("no product has this seal", "Do not accept the item as genuine.", "NOT_FOUND");
+  }
   const chip = (await chipsInReach()).find((it) => equalBytes(it.uid, seal.uid));
   return { id, seal, unitId: seal.unit, unit, chip };
 }
@@ -116,15 +117,17 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
         openPage(`${page}/${idToText("seal", id)}`);
       },
     });
-  if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND"))
+  if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND")) {
     return <TagActions seal={id} unit={unitId} status={seal.status} />;
-  if (seal.status !== "ACTIVE")
+  }
+  if (seal.status !== "ACTIVE") {
     return (
       <Notice tone="danger" title="This seal is not active, so its chip cannot be checked">
         Do not accept the item as genuine. <a href={`/p/${idToText("seal", id)}`}>The passport says why.</a>
       </Notice>
     );
-  if (chip === undefined)
+  }
+  if (chip === undefined) {
     return (
       <Card
         title="Load the chip"
@@ -135,6 +138,7 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
         </div>
       </Card>
     );
+  }
   return (
     <Card
       title="The chip is available"

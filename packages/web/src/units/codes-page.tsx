@@ -46,12 +46,13 @@ export function CodesPage() {
 }
 
 function CheckResult({ check: { result, firstUsedAt, warnings } }: { readonly check: CodeCheck }) {
-  if (firstUsedAt === undefined)
+  if (firstUsedAt === undefined) {
     return (
       <Notice tone="danger" title="Wrong code">
         Check it for typing errors. If it is correct, the item may be a counterfeit.
       </Notice>
     );
+  }
   const isFirst = result === "first use";
   const title = warnings.length === 0 ? "Genuine" : "The code matches, but the unit has a warning";
   return (
@@ -81,7 +82,8 @@ function ResultForm<F extends Fields, Result>(props: {
   readonly onStart?: () => void;
 }) {
   const { task, onResult, onStart } = props;
-  const [fields, start] = [useTaskFields(task), useAction()];
+  const fields = useTaskFields(task);
+  const start = useAction();
   const submit = () => {
     onStart?.();
     return start({

@@ -12,7 +12,8 @@ interface Props {
 
 /** The next step for the owner of a recalled unit that has had no remedy. */
 export function RemedyStep({ onDone, ...key }: Props) {
-  const [recall, unit] = [idToText("rcll", key.recall), idToText("unit", key.unit)];
+  const recall = idToText("rcll", key.recall);
+  const unit = idToText("unit", key.unit);
   return (
     <Read inline live read={(client) => readRemedyStep(client, key)} inputs={[recall, unit]}>
       {({ offer, isRequested }) => (

@@ -34,7 +34,8 @@ import { Table } from "../ui/tables/table.tsx";
 import "./units.css";
 
 function SerialSearch() {
-  const [[text, setText], { route }] = [useState(""), useLocation()];
+  const [text, setText] = useState("");
+  const { route } = useLocation();
   const submit = (event: Event): void => {
     event.preventDefault();
     if (text.trim() !== "") route(serialPath(text.trim()));

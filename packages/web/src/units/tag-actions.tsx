@@ -26,8 +26,9 @@ export function TagActions({ status, ...tag }: TagProps & { readonly status: "BO
 
 function Activation({ seal }: TagProps) {
   const url = tapInAddress();
-  if (url === undefined)
+  if (url === undefined) {
     return <Notice title="This seal is not activated">Tap the tag, and choose Activate the seal.</Notice>;
+  }
   return (
     <Card title="Activate the seal" description="Confirm that the tag that you tapped is on this unit.">
       <div>
@@ -49,8 +50,9 @@ async function readArrival(client: TaskClient, unit: Id<"unit">) {
   const id = (await client.get(units, unit).catch(ignoreDenial))?.order;
   const order = id && (await client.get(orders, id).catch(ignoreDenial));
   const isArriving = order?.shippedAt !== undefined && order.until !== undefined;
-  if (id === undefined || !isArriving || !equalBytes(order.terms.buyer, await client.me()))
+  if (id === undefined || !isArriving || !equalBytes(order.terms.buyer, await client.me())) {
     return { href: undefined, isAccepted: false };
+  }
   return {
     href: `/orders/${idToText("ordr", id)}`,
     isAccepted: order.received.some((it) => equalBytes(it, unit)),

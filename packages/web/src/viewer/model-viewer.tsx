@@ -90,8 +90,9 @@ function Stage({
   useLayoutEffect(() => {
     if (scene !== "unsupported") scene?.paint(colourNamed(colour));
   }, [scene, colour]);
-  if (scene === "unsupported")
+  if (scene === "unsupported") {
     return <Notice title="This browser cannot show 3D models">WebGL is turned off or missing.</Notice>;
+  }
   return (
     <>
       <div ref={stage} class="model-stage" role="img" aria-label={label} />

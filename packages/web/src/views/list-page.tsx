@@ -29,7 +29,8 @@ const STATUS: AnyColumn = {
 
 /** A kind without a declaration has the columns of its `list` command. */
 function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
-  const [kind, { shape }] = [kindOf(entity), entity.value];
+  const kind = kindOf(entity);
+  const { shape } = entity.value;
   const fields = shape.kind === "tuple" ? shape.fields : {};
   const details = Object.entries(fields)
     .filter(([name]) => name !== "status" && entity.columns.includes(name))

@@ -130,7 +130,8 @@ async function viewOfRead(client: TaskClient, read: AnyRead, id: string): Promis
 }
 
 export function RecordPage() {
-  const [{ params, path }, me] = [useRoute(), useMe()];
+  const { params, path } = useRoute();
+  const me = useMe();
   const [id = ""] = Object.values(params);
   const prefix = entityOfId(id)?.kind;
   const isValid = prefix !== undefined || isCurrencyCode(id);
@@ -150,7 +151,7 @@ export function RecordPage() {
     return record && { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
   });
   const { record, declared, actions, name = noun } = valueOfLoad(load) ?? {};
-  if (record === undefined)
+  if (record === undefined) {
     return (
       <Page title={noun} back={back}>
         <LookupStatus
@@ -160,6 +161,7 @@ export function RecordPage() {
         />
       </Page>
     );
+  }
   const hasOwnPage = declared === undefined && recordHref(id) !== recordPath(id);
   if (hasOwnPage && !isExplorer) return <Redirect to={recordHref(id)} />;
   const view: RecordView = { ...declared, ...(isExplorer && { history: undefined, frame: undefined }) };

@@ -18,7 +18,8 @@ export function taskPath({ name }: AnyTask): string {
 
 /** The user's traits, and whether a task suits the roles of the company and, for staff, the person's own. */
 export function useTaskFilter() {
-  const [me, isPermitted] = [useMe(), useIsPermitted()];
+  const me = useMe();
+  const isPermitted = useIsPermitted();
   const voter = useCached(
     "is operator",
     async (client) =>

@@ -69,8 +69,11 @@ function FoundTasks({ tasks }: { readonly tasks: readonly AnyTask[] }) {
 }
 
 export function TasksPage() {
-  const [[search, setSearch], [showsAll, setShowsAll]] = [useState(""), useState(false)];
-  const [load, { traits, isMine }, only] = [useTasks(), useTaskFilter(), useRoute().query["show"]];
+  const [search, setSearch] = useState("");
+  const [showsAll, setShowsAll] = useState(false);
+  const load = useTasks();
+  const { traits, isMine } = useTaskFilter();
+  const only = useRoute().query["show"];
   const isSearching = search.trim() !== "";
   const common = (tasks: readonly AnyTask[]) => {
     const groups = groupTasks(COMMON_TASKS, tasks.filter(isMine), traits);
@@ -150,7 +153,8 @@ function ReportView({ report, onRestart }: { readonly report: TaskResult; readon
 }
 
 function LoadedTask({ task }: { readonly task: AnyTask }) {
-  const [{ query }, [report, setReport]] = [useRoute(), useState<TaskResult>()];
+  const { query } = useRoute();
+  const [report, setReport] = useState<TaskResult>();
   // A new key empties the form, so that nobody sends a request twice.
   const [requests, setRequests] = useState(0);
   const page = ownPageOf(task.name);

@@ -14,7 +14,8 @@ export function useInbox<T>(
   prepare: (inbox: Inbox, client: TaskClient) => T | Promise<T>,
   page?: InboxCursor,
 ) {
-  const [connection, me] = [useConnection(), useMe()];
+  const connection = useConnection();
+  const me = useMe();
   const signer = connection && me?.roles.includes("registrar") ? readingSigner(connection) : undefined;
   const staffRoles = useWorkplace()?.roles;
   const read = async (client: TaskClient) => {

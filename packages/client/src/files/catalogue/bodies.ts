@@ -36,7 +36,8 @@ class DisjointSets {
   }
 
   join(a: number, b: number): void {
-    const [first, second] = [this.find(a), this.find(b)];
+    const first = this.find(a);
+    const second = this.find(b);
     if (first !== second) this.count--;
     this.parents[first] = second;
   }
@@ -75,20 +76,25 @@ export function countBodies(mesh: Mesh, length: number): number | undefined {
   if (triangles.count === 1) return 1;
   const bySurface = new Map<number, Box>();
   for (let corner = 0; corner < mesh.length / 3; corner++) {
-    const [surface, point] = [triangles.find(Math.floor(corner / 3)), cornerOf(mesh, corner)];
+    const surface = triangles.find(Math.floor(corner / 3));
+    const point = cornerOf(mesh, corner);
     const box: Box = bySurface.get(surface) ?? { volume: 0, min: [...point], max: [...point] };
     bySurface.set(surface, box);
-    if (corner % 3 === 0)
+    if (corner % 3 === 0) {
       box.volume += volumeBelow(point, cornerOf(mesh, corner + 1), cornerOf(mesh, corner + 2));
+    }
     for (const axis of AXES) {
       box.min[axis] = Math.min(box.min[axis], point[axis]);
       box.max[axis] = Math.max(box.max[axis], point[axis]);
     }
   }
-  const [boxes, bodies] = [[...bySurface.values()], new DisjointSets(bySurface.size)];
+  const boxes = [...bySurface.values()];
+  const bodies = new DisjointSets(bySurface.size);
   const reaches = (a: Box, b: Box) => AXES.every((it) => a.min[it] <= b.max[it] + TOUCH_FRACTION * length);
-  for (const [i, a] of boxes.entries())
-    for (const [j, b] of boxes.slice(0, i).entries())
+  for (const [i, a] of boxes.entries()) {
+    for (const [j, b] of boxes.slice(0, i).entries()) {
       if (a.volume * b.volume <= 0 && reaches(a, b) && reaches(b, a)) bodies.join(i, j);
+    }
+  }
   return bodies.count;
 }

@@ -22,14 +22,16 @@ export function gapArea(mesh: Mesh, length: number): number {
     const phase = (at: number) =>
       (kx * (mesh[at] ?? 0) + ky * (mesh[at + 1] ?? 0) + kz * (mesh[at + 2] ?? 0)) / length;
     const along = (from: number, to: number) => {
-      const [start, end] = [phase(from), phase(to)];
+      const start = phase(from);
+      const end = phase(to);
       const half = (end - start) / 2;
       const mean = Math.sin(start + half + 1) * (half === 0 ? 1 : Math.sin(half) / half);
       return mean * ((mesh[to + axis] ?? 0) - (mesh[from + axis] ?? 0));
     };
     let sum = 0;
-    for (let at = 0; at < mesh.length; at += TRIANGLE_COORDINATES)
+    for (let at = 0; at < mesh.length; at += TRIANGLE_COORDINATES) {
       sum += along(at, at + 3) + along(at + 3, at + 6) + along(at + 6, at);
+    }
     largest = Math.max(largest, Math.abs(sum));
   }
   return (largest * length) / WAVE_NUMBER;

@@ -53,12 +53,20 @@ class Shell {
   add(a: Point, b: Point, c: Point): void {
     this.origin ??= a;
     const [ox, oy, oz] = this.origin;
-    const [ax, ay, az] = [a[0] - ox, a[1] - oy, a[2] - oz];
-    const [bx, by, bz] = [b[0] - ox, b[1] - oy, b[2] - oz];
-    const [cx, cy, cz] = [c[0] - ox, c[1] - oy, c[2] - oz];
+    const ax = a[0] - ox;
+    const ay = a[1] - oy;
+    const az = a[2] - oz;
+    const bx = b[0] - ox;
+    const by = b[1] - oy;
+    const bz = b[2] - oz;
+    const cx = c[0] - ox;
+    const cy = c[1] - oy;
+    const cz = c[2] - oz;
     this.signedVolumeTimesSix +=
       ax * (by * cz - bz * cy) + ay * (bz * cx - bx * cz) + az * (bx * cy - by * cx);
-    const [p, q, r] = [hashPoint(a), hashPoint(b), hashPoint(c)];
+    const p = hashPoint(a);
+    const q = hashPoint(b);
+    const r = hashPoint(c);
     this.edgeSum = (this.edgeSum + hashEdge(p, q) + hashEdge(q, r) + hashEdge(r, p)) | 0;
   }
 
@@ -119,10 +127,11 @@ export class Measurer {
     const [width, depth, height] = this.box.size;
     const dimensions = { width, depth, height };
     const length = longestSide(dimensions);
-    if (!(length <= DIMENSION_MM_MAX))
+    if (!(length <= DIMENSION_MM_MAX)) {
       throw new ModelDefect(
         `the model is over ${DIMENSION_MM_MAX} units long, so its coordinates are corrupt`,
       );
+    }
     if (length === 0) throw new ModelDefect("the model has no size, because all its points are the same");
     const { surface, triangles } = this;
     const mesh = this.preview.finish();
@@ -152,7 +161,11 @@ export class Measurer {
 }
 
 function areaOf(a: Point, b: Point, c: Point): number {
-  const [ux, uy, uz] = [b[0] - a[0], b[1] - a[1], b[2] - a[2]];
-  const [vx, vy, vz] = [c[0] - a[0], c[1] - a[1], c[2] - a[2]];
+  const ux = b[0] - a[0];
+  const uy = b[1] - a[1];
+  const uz = b[2] - a[2];
+  const vx = c[0] - a[0];
+  const vy = c[1] - a[1];
+  const vz = c[2] - a[2];
   return Math.sqrt((uy * vz - uz * vy) ** 2 + (uz * vx - ux * vz) ** 2 + (ux * vy - uy * vx) ** 2) / 2;
 }

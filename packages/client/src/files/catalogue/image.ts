@@ -9,8 +9,9 @@ const SIGNATURE_BYTES = 12;
 
 /** Identifies an image by its first bytes, so that a design file cannot become public under an image's name. */
 export async function imageMediaType(name: string, source: FileSource): Promise<DesignImage["mediaType"]> {
-  if (source.size > IMAGE_BYTES_MAX)
+  if (source.size > IMAGE_BYTES_MAX) {
     throw new InputError(`the image ${name} is larger than 10 MiB`, "Scale it down or compress it.");
+  }
   const head = String.fromCharCode(...(await readRange(source, 0, SIGNATURE_BYTES)));
   if (head.startsWith("\x89PNG\r\n")) return "image/png";
   if (head.startsWith("\xff\xd8\xff")) return "image/jpeg";

@@ -72,11 +72,12 @@ export function inMillimetres(
   { unit: stated, inFileUnits }: ModelMeasurements,
   unit: LengthUnit = stated ?? "mm",
 ): Geometry {
-  if (stated !== undefined && unit !== stated)
+  if (stated !== undefined && unit !== stated) {
     throw new InputError(
       `the file states that its unit is ${stated}, not ${unit}`,
       "Leave out the unit, or export the model again at the right size.",
     );
+  }
   const scale = MILLIMETRES_PER_UNIT[unit];
   const { width, depth, height } = inFileUnits.dimensions;
   const dimensions = {
@@ -85,11 +86,12 @@ export function inMillimetres(
     height: toThousandths(height * scale),
   };
   const length = longestSide(dimensions);
-  if (length === 0 || length > DIMENSION_MM_MAX)
+  if (length === 0 || length > DIMENSION_MM_MAX) {
     throw new InputError(
       `with the unit ${unit}, the model is ${length === 0 ? "smaller than a micrometre" : `${length} mm long`}`,
       "Choose another unit, or export the model again at the right size.",
     );
+  }
   return {
     ...inFileUnits,
     dimensions,

@@ -14,11 +14,12 @@ const TRIANGLES_INITIAL = 1_024;
 /** A mesh in which these ranges of triangles face the other way. */
 export function withReversed(mesh: Mesh, ranges: readonly (readonly [from: number, to: number])[]): Mesh {
   const reversed = ranges.length === 0 ? mesh : mesh.slice();
-  for (const [from, to] of ranges)
+  for (const [from, to] of ranges) {
     for (let at = from * TRIANGLE_COORDINATES; at < to * TRIANGLE_COORDINATES; at += TRIANGLE_COORDINATES) {
       reversed.set(mesh.subarray(at + 3, at + 6), at);
       reversed.set(mesh.subarray(at, at + 3), at + 3);
     }
+  }
   return reversed;
 }
 

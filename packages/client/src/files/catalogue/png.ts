@@ -34,8 +34,9 @@ export async function encodePng(
   const rowBytes = width * CHANNELS;
   // Each row begins with its filter type. Zero means none.
   const rows = new Uint8Array(height * (rowBytes + 1));
-  for (let y = 0; y < height; y++)
+  for (let y = 0; y < height; y++) {
     rows.set(pixels.subarray(y * rowBytes, (y + 1) * rowBytes), y * (rowBytes + 1) + 1);
+  }
   const compressed = await readAllBytes(
     new Blob([rows]).stream().pipeThrough(new CompressionStream("deflate")),
   );

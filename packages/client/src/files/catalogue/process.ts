@@ -67,11 +67,13 @@ export function parseProcess(bytes: Uint8Array): Result<readonly ProcessStep[], 
     .slice(1)
     .flatMap((it) => stepIn(it) ?? []);
   if (text !== processText(steps)) return invalid("the bill of process is malformed");
-  if (steps.length === 0 || steps.length > REQUIRED_STEPS_MAX)
+  if (steps.length === 0 || steps.length > REQUIRED_STEPS_MAX) {
     return invalid(`a bill of process has 1 to ${REQUIRED_STEPS_MAX} steps`);
+  }
   if (new Set(steps.map((it) => it.name)).size < steps.length) return invalid("a step is given twice");
-  if (steps.slice(machineSteps(steps).length).some((it) => it.by === "machine"))
+  if (steps.slice(machineSteps(steps).length).some((it) => it.by === "machine")) {
     return invalid("machine steps make the unit, so they must come first. Later work is a service");
+  }
   return steps;
 }
 

@@ -23,7 +23,8 @@ interface Rays {
 
 /** Converts the coordinates on one axis to cells of the grid. */
 function gridOf(mesh: Mesh, axis: number) {
-  let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
   for (let at = axis; at < mesh.length; at += 3) {
     min = Math.min(min, mesh[at] ?? 0);
     max = Math.max(max, mesh[at] ?? 0);
@@ -34,17 +35,26 @@ function gridOf(mesh: Mesh, axis: number) {
 
 /** Undefined if it would exceed a limit. */
 function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | undefined {
-  const [u, v] = [gridOf(mesh, (axis + 1) % 3), gridOf(mesh, (axis + 2) % 3)];
+  const u = gridOf(mesh, (axis + 1) % 3);
+  const v = gridOf(mesh, (axis + 2) % 3);
   const crossings = Array.from({ length: RAYS_PER_SIDE ** 2 }, (): Crossing[] => []);
-  let [tests, found] = [0, 0];
+  let tests = 0;
+  let found = 0;
   for (let at = 0; at < mesh.length; at += TRIANGLE_COORDINATES) {
-    const [au, bu, cu] = [u.cellOf(at), u.cellOf(at + 3), u.cellOf(at + 6)];
-    const [av, bv, cv] = [v.cellOf(at), v.cellOf(at + 3), v.cellOf(at + 6)];
+    const au = u.cellOf(at);
+    const bu = u.cellOf(at + 3);
+    const cu = u.cellOf(at + 6);
+    const av = v.cellOf(at);
+    const bv = v.cellOf(at + 3);
+    const cv = v.cellOf(at + 6);
     const area = (bu - au) * (cv - av) - (bv - av) * (cu - au);
     if (!area) continue;
-    const [a, b, c] = [mesh[at + axis] ?? 0, mesh[at + 3 + axis] ?? 0, mesh[at + 6 + axis] ?? 0];
-    const [uEnd, vEnd] = [Math.max(au, bu, cu), Math.max(av, bv, cv)];
-    for (let column = Math.floor(Math.min(au, bu, cu)); column < uEnd; column++)
+    const a = mesh[at + axis] ?? 0;
+    const b = mesh[at + 3 + axis] ?? 0;
+    const c = mesh[at + 6 + axis] ?? 0;
+    const uEnd = Math.max(au, bu, cu);
+    const vEnd = Math.max(av, bv, cv);
+    for (let column = Math.floor(Math.min(au, bu, cu)); column < uEnd; column++) {
       for (let row = Math.floor(Math.min(av, bv, cv)); row < vEnd; row++) {
         if (++tests > RAY_TESTS_MAX || found > CROSSINGS_MAX) return undefined;
         const ray = column * RAYS_PER_SIDE + row;
@@ -56,6 +66,7 @@ function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | 
         found++;
         crossings[ray]?.push({ depth: a + towardsB * (b - a) + towardsC * (c - a), side: Math.sign(area) });
       }
+    }
   }
   for (const ray of crossings) ray.sort((first, second) => first.depth - second.depth);
   return { crossings, area: u.step * v.step };
@@ -70,7 +81,8 @@ export function estimateVolume(mesh: Mesh): number | undefined {
   const estimates = [0, 1, 2].flatMap((axis) => {
     const rays = castRays(mesh, axis, offsets);
     if (rays === undefined) return [];
-    let [length, leaks] = [0, 0];
+    let length = 0;
+    let leaks = 0;
     for (const ray of rays.crossings) {
       leaks += ray.length % 2;
       for (let at = 1; at < ray.length; at += 2) length += (ray[at]?.depth ?? 0) - (ray[at - 1]?.depth ?? 0);
@@ -87,9 +99,11 @@ export function estimateVolume(mesh: Mesh): number | undefined {
 export function invertedVolume(mesh: Mesh): number | undefined {
   const rays = castRays(mesh, 2, fractionsOf(mesh, OFFSETS));
   if (rays === undefined) return undefined;
-  let [outward, inward] = [0, 0];
+  let outward = 0;
+  let inward = 0;
   for (const ray of rays.crossings) {
-    let [winding, previous] = [0, 0];
+    let winding = 0;
+    let previous = 0;
     for (const { depth, side } of ray) {
       outward += Math.max(0, winding) * (depth - previous);
       inward += Math.max(0, -winding) * (depth - previous);

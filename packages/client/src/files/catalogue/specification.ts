@@ -42,8 +42,9 @@ export function parseMaterial(text: string): Material {
   const { unit, values } = inCommonUnit(range.split(".."));
   const [min, max = min] = values;
   if (unit === "") throw invalid("has no unit");
-  if (values.length > 2 || !Quantity.is(min) || !Quantity.is(max) || min > max || max === 0)
+  if (values.length > 2 || !Quantity.is(min) || !Quantity.is(max) || min > max || max === 0) {
     throw invalid("has an invalid range");
+  }
   return { class: name.trim(), unit, min, max };
 }
 
@@ -86,11 +87,12 @@ function micrometresOf(dimensions: Dimensions, name: keyof Dimensions): number {
 export function characteristicOf(tolerance: Tolerance, dimensions: Dimensions | undefined): Characteristic {
   if (!("micrometres" in tolerance)) return tolerance;
   const { code, micrometres } = tolerance;
-  if (dimensions === undefined)
+  if (dimensions === undefined) {
     throw new InputError(
       `the ${code} of this file cannot be measured`,
       `Give the nominal value, as in ${code}=40mm±0.2mm, or publish an STL, 3MF or STEP file.`,
     );
+  }
   const nominal = micrometresOf(dimensions, code);
   return { code, nominal, lower: nominal - micrometres, upper: nominal + micrometres, unit: MICROMETRES };
 }

@@ -71,12 +71,14 @@ export async function tessellate(
 }
 
 export async function readStep(source: FileSource, tessellator: Tessellator): Promise<MeasuredModel> {
-  if (source.size > STEP_BYTES_MAX)
+  if (source.size > STEP_BYTES_MAX) {
     throw new ModelDefect(`it has ${source.size} bytes, and the limit for STEP is ${STEP_BYTES_MAX}`);
+  }
   const bytes = await readAllBytes(source.stream(0));
   const text = new TextDecoder().decode(bytes);
-  if (!text.trimStart().startsWith("ISO-10303-21"))
+  if (!text.trimStart().startsWith("ISO-10303-21")) {
     throw new ModelDefect('it is not a STEP file, which begins with "ISO-10303-21"');
+  }
   if (!text.includes("END-ISO-10303-21")) throw new ModelDefect('it is truncated before "END-ISO-10303-21"');
   // Open CASCADE converts every unit itself, so this one only selects how the result is expressed.
   const unit = UNIT_DECLARATIONS.find(([, pattern]) => pattern.test(text))?.[0] ?? "mm";
@@ -88,11 +90,13 @@ export async function readStep(source: FileSource, tessellator: Tessellator): Pr
       coordinate(3 * index + 1),
       coordinate(3 * index + 2),
     ];
-    for (let at = 0; at < corners.length; at += 3)
+    for (let at = 0; at < corners.length; at += 3) {
       measurer.add(vertex(corners[at]), vertex(corners[at + 1]), vertex(corners[at + 2]));
+    }
     measurer.endBody();
   }
-  if (measurer.triangles === 0)
+  if (measurer.triangles === 0) {
     throw new ModelDefect("it is corrupt, has no shape, or keeps its parts in other files");
+  }
   return measurer.finish(unit);
 }

@@ -20,11 +20,13 @@ export async function readStl(source: FileSource): Promise<MeasuredModel> {
   const mesh = new StlMesh();
   // Many binary files also begin with "solid". Their triangle count has a zero byte, and text has none.
   const isText = /^\s*solid/i.test(new TextDecoder().decode(head)) && !head.includes(0);
-  if (source.size === binarySize) await readBinary(source, mesh);
-  else if (isText) await readAscii(source, mesh);
-  else if (source.size < HEADER_BYTES)
+  if (source.size === binarySize) {
+    await readBinary(source, mesh);
+  } else if (isText) {
+    await readAscii(source, mesh);
+  } else if (source.size < HEADER_BYTES) {
     throw new ModelDefect(`${source.size} bytes are too few for an STL file`);
-  else {
+  } else {
     const defect = source.size < binarySize ? "is truncated" : "has extra data";
     throw new ModelDefect(
       `the file ${defect} or is not STL: its header declares ${count} triangles, which need ${binarySize} bytes, but it has ${source.size}`,
@@ -37,9 +39,11 @@ export async function readStl(source: FileSource): Promise<MeasuredModel> {
 
 class StlMesh extends Measurer {
   override add(a: Point, b: Point, c: Point): void {
-    for (const [x, y, z] of [a, b, c])
-      if (!Number.isFinite(x + y + z))
+    for (const [x, y, z] of [a, b, c]) {
+      if (!Number.isFinite(x + y + z)) {
         throw new ModelDefect(`triangle ${this.triangles + 1} has a coordinate that is not a finite number`);
+      }
+    }
     super.add(a, b, c);
   }
 }
@@ -56,8 +60,9 @@ async function readBinary(source: FileSource, mesh: StlMesh): Promise<void> {
     ];
     let at = 0;
     // Each triangle begins with its normal. Exporters often leave normals zero or NaN, and slicers ignore them.
-    for (; at + TRIANGLE_BYTES <= bytes.length; at += TRIANGLE_BYTES)
+    for (; at + TRIANGLE_BYTES <= bytes.length; at += TRIANGLE_BYTES) {
       mesh.add(pointAt(at + POINT_BYTES), pointAt(at + 2 * POINT_BYTES), pointAt(at + 3 * POINT_BYTES));
+    }
     rest = bytes.subarray(at);
   }
 }
@@ -119,8 +124,9 @@ class AsciiParser {
       z === undefined ||
       extra !== undefined ||
       !Number.isFinite(x + y + z)
-    )
+    ) {
       this.fail(`a vertex needs three finite numbers, but has ${quote(values.join(" "))}`);
+    }
     const [a, b] = this.points;
     if (a === undefined || b === undefined) this.points.push([x, y, z]);
     else {

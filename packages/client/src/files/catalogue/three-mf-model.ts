@@ -108,8 +108,9 @@ export class ModelObject {
 
 function readIndex(element: XmlElement, name: string): number {
   const text = requireAttribute(element, name).trim();
-  if (!/^\+?\d{1,10}$/.test(text))
+  if (!/^\+?\d{1,10}$/.test(text)) {
     throw new ModelDefect(`"${name}" must be a whole number, but is ${quote(text)}`);
+  }
   return Number(text);
 }
 
@@ -148,8 +149,9 @@ export class ModelPart implements XmlHandler {
       return;
     }
     if (element.uri !== CORE) throw new ModelDefect(`the root element is not in the namespace ${CORE}`);
-    if (CHILDREN.get(parent)?.includes(element.local) !== true)
+    if (CHILDREN.get(parent)?.includes(element.local) !== true) {
       throw new ModelDefect(`the element ${quote(element.local)} is not allowed in <${parent}>`);
+    }
     if (attributeOf(element, "xml:space") !== undefined) throw new ModelDefect("3MF forbids xml:space");
     this.path.push(element.local);
     this.readElement(element, parent);
@@ -183,8 +185,9 @@ export class ModelPart implements XmlHandler {
       case "vertices":
       case "triangles":
         // The 3MF schema allows attributes from other namespaces on most elements, but not on these two.
-        if (Object.values(element.attributes).some((it) => it.prefix !== "xmlns"))
+        if (Object.values(element.attributes).some((it) => it.prefix !== "xmlns")) {
           throw new ModelDefect(`<${element.local}> may not have attributes`);
+        }
         return;
       case "component":
         this.object.components.push(this.readPlacement(element));
@@ -202,8 +205,9 @@ export class ModelPart implements XmlHandler {
   }
 
   private countRecord(): void {
-    if (++this.usage.records > RECORDS_MAX)
+    if (++this.usage.records > RECORDS_MAX) {
       throw new ModelDefect(`the file has more than ${RECORDS_MAX} objects, components and metadata entries`);
+    }
   }
 
   private readModel(element: XmlElement): void {
@@ -226,22 +230,25 @@ export class ModelPart implements XmlHandler {
   }
 
   private readVertex(element: XmlElement): void {
-    if (++this.usage.vertices > VERTICES_MAX)
+    if (++this.usage.vertices > VERTICES_MAX) {
       throw new ModelDefect(`the file has more than ${VERTICES_MAX} vertices`);
+    }
     const length = (name: string) => readFinite(requireAttribute(element, name)) * this.scale;
     this.object.addVertex([length("x"), length("y"), length("z")]);
   }
 
   private readTriangle(element: XmlElement): void {
     const { object, usage } = this;
-    if (++usage.triangles > TRIANGLES_MAX)
+    if (++usage.triangles > TRIANGLES_MAX) {
       throw new ModelDefect(`the file has more than ${TRIANGLES_MAX} triangles`);
+    }
     for (const name of ["v1", "v2", "v3"]) {
       const index = readIndex(element, name);
-      if (index >= object.vertexCount)
+      if (index >= object.vertexCount) {
         throw new ModelDefect(
           `a triangle uses vertex ${index}, but the mesh has ${object.vertexCount} vertices`,
         );
+      }
       object.corners.push(index);
     }
   }
@@ -249,8 +256,9 @@ export class ModelPart implements XmlHandler {
   private readPlacement(element: XmlElement): Placement {
     this.countRecord();
     const path = Object.values(element.attributes).find((it) => it.uri === PRODUCTION && it.local === "path");
-    if (path !== undefined && path.value.length > NAME_LENGTH_MAX)
+    if (path !== undefined && path.value.length > NAME_LENGTH_MAX) {
       throw new ModelDefect(`the path ${quote(path.value)} is too long`);
+    }
     const transform = attributeOf(element, "transform");
     return {
       part: path === undefined ? this.key : partKey(path.value),

@@ -33,8 +33,9 @@ export async function readThreeMf(source: FileSource): Promise<MeasuredModel | u
   await parseXmlPart(archive, CONTENT_TYPES, { open: () => undefined });
   const rootKey = await readRelationships(archive, "/", MODEL_RELATIONSHIP);
   if (rootKey === undefined) throw new ModelDefect("the archive names no 3D model");
-  if (archive.has(relationshipsKeyOf(rootKey)))
+  if (archive.has(relationshipsKeyOf(rootKey))) {
     await readRelationships(archive, rootKey, PRINT_TICKET_RELATIONSHIP);
+  }
   const usage = { vertices: 0, records: 0, triangles: 0 };
   const root = new ModelPart(rootKey, usage);
   await parseXmlPart(archive, rootKey, root);
@@ -70,8 +71,9 @@ async function readRelationships(
       if (element.local !== "Relationship") return;
       const target = requireAttribute(element, "Target");
       const url = URL.parse(target, root + key);
-      if (url?.origin !== root || attributeOf(element, "TargetMode") === "External")
+      if (url?.origin !== root || attributeOf(element, "TargetMode") === "External") {
         throw new ModelDefect(`${quote(target)} is outside the archive`);
+      }
       const targetKey = partKey(url.pathname);
       if (!archive.has(targetKey)) throw new ModelDefect(`the archive has no part ${quote(target)}`);
       if (attributeOf(element, "Type") !== type) return;
@@ -92,14 +94,17 @@ function visitCopies(
 ): void {
   let copies = 0;
   const place = ({ part, objectId, transform: local }: Placement, outer: Transform, depth: number) => {
-    if (depth > NESTING_MAX)
+    if (depth > NESTING_MAX) {
       throw new ModelDefect(`components contain themselves or are nested more than ${NESTING_MAX} deep`);
+    }
     if (++copies > COPIES_MAX) throw new ModelDefect(`components expand to more than ${COPIES_MAX} copies`);
     const object = parts.get(part)?.objects.get(objectId);
-    if (object === undefined)
+    if (object === undefined) {
       throw new ModelDefect(`the build uses object ${objectId}, which is not defined`);
-    if (object.type === "other")
+    }
+    if (object.type === "other") {
       throw new ModelDefect(`the build uses object ${objectId}, whose type is "other"`);
+    }
     // Supports are removed after printing, so they are not part of the product.
     if (object.type === "support" || object.type === "solidsupport") return;
     const transform = compose(local, outer);
@@ -111,28 +116,35 @@ function visitCopies(
 
 function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: number): Measurer {
   // Count first, so that an oversized build is rejected before any vertex is transformed.
-  let [vertices, triangles, beamPoints] = [0, 0, 0];
+  let vertices = 0;
+  let triangles = 0;
+  let beamPoints = 0;
   visitCopies(parts, items, (object) => {
     vertices += object.vertexCount;
     triangles += object.corners.length / 3;
     if (object.hasBeams) beamPoints += object.vertexCount;
-    if (vertices > PLACED_VERTICES_MAX)
+    if (vertices > PLACED_VERTICES_MAX) {
       throw new ModelDefect(`components expand to more than ${PLACED_VERTICES_MAX} vertices`);
-    if (triangles > TRIANGLES_MAX)
+    }
+    if (triangles > TRIANGLES_MAX) {
       throw new ModelDefect(`components expand to more than ${TRIANGLES_MAX} triangles`);
+    }
   });
   if (vertices === 0) throw new ModelDefect("the build has no triangles");
-  const [placed, placedMax] = [triangles + beamPoints, PLACED_ALLOWANCE + PLACED_PER_BYTE_MAX * fileBytes];
-  if (placed > placedMax)
+  const placed = triangles + beamPoints;
+  const placedMax = PLACED_ALLOWANCE + PLACED_PER_BYTE_MAX * fileBytes;
+  if (placed > placedMax) {
     throw new ModelDefect(
       `components expand to ${placed} triangles and points, but a file of this size may have ${placedMax}. Use fewer copies`,
     );
+  }
   const measurer = new Measurer();
   visitCopies(parts, items, (object, transform) => {
     const vertex = (index = 0) => apply(transform, object.vertex(index), 1);
     const { corners } = object;
-    for (let at = 0; at < corners.length; at += 3)
+    for (let at = 0; at < corners.length; at += 3) {
       measurer.add(vertex(corners[at]), vertex(corners[at + 1]), vertex(corners[at + 2]));
+    }
     if (object.hasBeams) for (let at = 0; at < object.vertexCount; at++) measurer.addLoosePoint(vertex(at));
     measurer.endBody();
   });

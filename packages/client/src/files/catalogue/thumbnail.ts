@@ -68,29 +68,32 @@ export function recolourThumbnail(pixels: Uint8ClampedArray, colour: Colour): vo
   if (pixels[3] !== 0) return;
   const brightness = (at: number) => (pixels[at] ?? 0) + (pixels[at + 1] ?? 0) + (pixels[at + 2] ?? 0);
   let brightest = 1;
-  for (let at = 0; at < pixels.length; at += CHANNELS)
+  for (let at = 0; at < pixels.length; at += CHANNELS) {
     if (pixels[at + 3] === 255) brightest = Math.max(brightest, brightness(at));
+  }
   for (let at = 0; at < pixels.length; at += CHANNELS) {
     const shade = (HIGHLIGHT_SHADE * brightness(at)) / brightest;
-    for (let channel = 0; channel < colour.length; channel++)
+    for (let channel = 0; channel < colour.length; channel++) {
       pixels[at + channel] = tint(colour[channel] ?? 0, shade);
+    }
   }
 }
 
 /** An orthographic projection into pixels that centres the model, and the height of the model's lowest point. */
 function frame(mesh: Mesh, turn: number): { readonly project: Projection; readonly floor: number } {
-  const [cos, sin, up, forward] = [Math.cos(turn), Math.sin(turn), Math.cos(ELEVATION), Math.sin(ELEVATION)];
+  const cos = Math.cos(turn);
+  const sin = Math.sin(turn);
+  const up = Math.cos(ELEVATION);
+  const forward = Math.sin(ELEVATION);
   const view: Projection = (x, y, z) => {
     const away = x * sin + y * cos;
     return [x * cos - y * sin, -z * up - away * forward, z * forward - away * up];
   };
-  let [left, right, top, bottom, floor] = [
-    Number.POSITIVE_INFINITY,
-    Number.NEGATIVE_INFINITY,
-    Number.POSITIVE_INFINITY,
-    Number.NEGATIVE_INFINITY,
-    Number.POSITIVE_INFINITY,
-  ];
+  let left = Number.POSITIVE_INFINITY;
+  let right = Number.NEGATIVE_INFINITY;
+  let top = Number.POSITIVE_INFINITY;
+  let bottom = Number.NEGATIVE_INFINITY;
+  let floor = Number.POSITIVE_INFINITY;
   for (let at = 0; at < mesh.length; at += 3) {
     const [x, y] = cornerOf(mesh, at, view, 1);
     left = Math.min(left, x);
@@ -100,11 +103,9 @@ function frame(mesh: Mesh, turn: number): { readonly project: Projection; readon
     floor = Math.min(floor, mesh[at + 2] ?? 0);
   }
   const scale = FILLED_FRACTION * Math.min(WIDTH / (right - left), HEIGHT / (bottom - top));
-  const [middleX, middleY, someDepth] = [
-    (left + right) / 2,
-    (top + bottom) / 2,
-    cornerOf(mesh, 0, view, 1)[2],
-  ];
+  const middleX = (left + right) / 2;
+  const middleY = (top + bottom) / 2;
+  const someDepth = cornerOf(mesh, 0, view, 1)[2];
   const project: Projection = (x, y, z) => {
     const it = view(x, y, z);
     return [
@@ -129,8 +130,9 @@ function draw(mesh: Mesh, scale: number, project: Projection): Raster {
     const b = cornerOf(mesh, at + 3, project, scale);
     const c = cornerOf(mesh, at + 6, project, scale);
     work += raster.fill(a, b, c, shadeOf(a, b, c));
-    if (work > DRAWN_PIXELS_MAX)
+    if (work > DRAWN_PIXELS_MAX) {
       throw new InputError("the model is too complex for an automatic picture", "Add your own image.");
+    }
   }
   return raster;
 }
@@ -170,28 +172,31 @@ function sample(coarse: Float32Array, x: number, y: number): number {
 
 function compose(model: Raster, shadow: Float32Array, surroundings: Float32Array, colour: Colour) {
   const pixels = new Uint8ClampedArray(WIDTH * HEIGHT * CHANNELS);
-  for (let y = 0; y < HEIGHT; y++)
+  for (let y = 0; y < HEIGHT; y++) {
     for (let x = 0; x < WIDTH; x++) {
       const at = (y * WIDTH + x) * CHANNELS;
       let hits = 0;
       let shades = 0;
       let nearest = EMPTY_DEPTH;
-      for (let row = y * SAMPLES; row < (y + 1) * SAMPLES; row++)
+      for (let row = y * SAMPLES; row < (y + 1) * SAMPLES; row++) {
         for (let column = x * SAMPLES; column < (x + 1) * SAMPLES; column++) {
           const depth = model.depths[row * model.width + column] ?? EMPTY_DEPTH;
           hits += Number(depth !== EMPTY_DEPTH);
           shades += model.shades[row * model.width + column] ?? 0;
           nearest = Math.max(nearest, depth);
         }
+      }
       const coverage = hits / (SAMPLES * SAMPLES);
       const alpha = coverage + (1 - coverage) * SHADOW_OPACITY * sample(shadow, x, y);
       pixels[at + 3] = 255 * alpha;
       if (hits === 0) continue;
       const behind = (sample(surroundings, x, y) - nearest / SAMPLES) / OCCLUSION_DEPTH;
       const shade = (shades / hits) * (1 - Math.min(OCCLUSION_MAX, Math.max(0, behind)));
-      for (let channel = 0; channel < colour.length; channel++)
+      for (let channel = 0; channel < colour.length; channel++) {
         pixels[at + channel] = (tint(colour[channel] ?? 0, shade) * coverage) / alpha;
+      }
     }
+  }
   return pixels;
 }
 

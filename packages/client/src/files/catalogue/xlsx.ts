@@ -37,11 +37,12 @@ type Format = (value: number) => string;
 function formatOf(code: string, epoch: number): Format {
   const [positive = ""] = code.slice(0, FORMAT_LENGTH_MAX).split(";");
   const symbols = positive.replaceAll(/"[^"]*"|\[[^\]]*\]|[\\_*]./g, "");
-  if (/[dy]|mmm/i.test(symbols))
+  if (/[dy]|mmm/i.test(symbols)) {
     return (days) =>
       days >= 1 && days <= DAY_MAX
         ? new Date(epoch + Math.floor(days) * DAY_MS).toISOString().slice(0, 10)
         : "#DATE";
+  }
   if (symbols.includes("%")) return (value) => `${DECIMAL.format(value * 100)}%`;
   // The format 0.0 "kg" is the only place where such a cell has its unit.
   const [, unit] =
@@ -101,8 +102,9 @@ class Workbook {
     });
     const sheets: Sheet[] = [];
     for (const [key, name] of names) {
-      if (key === undefined || !this.archive.has(key))
+      if (key === undefined || !this.archive.has(key)) {
         throw new ModelDefect(`the sheet ${quote(name)} is missing`);
+      }
       sheets.push({ name, rows: await this.readRows(key) });
     }
     return sheets;
@@ -128,8 +130,9 @@ class Workbook {
       },
       text(chunk) {
         // <rPh> holds a pronunciation.
-        if (/^[tv]$/.test(path.at(-1)?.local ?? "") && path.at(-2)?.local !== "rPh")
+        if (/^[tv]$/.test(path.at(-1)?.local ?? "") && path.at(-2)?.local !== "rPh") {
           text += chunk.replaceAll(/_x([\dA-F]{4})_/g, (_, hex) => String.fromCharCode(Number(`0x${hex}`)));
+        }
       },
       close() {
         const element = path.pop();
@@ -143,8 +146,9 @@ class Workbook {
     await this.visit(key, (element, _, parent) => {
       this.spend("definitions", 1);
       const id = attributeOf(element, "numFmtId") ?? "";
-      if (parent === "numFmts")
+      if (parent === "numFmts") {
         custom.set(id, formatOf(attributeOf(element, "formatCode") ?? "", this.epoch));
+      }
       if (parent === "cellXfs") this.formats.push(custom.get(id) ?? formatOf(builtInCode(id), this.epoch));
     });
   }
@@ -162,7 +166,8 @@ class Workbook {
     const rows: SheetRow[] = [];
     let cells: string[] = [];
     let isNumber: boolean[] = [];
-    let [number, column] = [0, -1];
+    let number = 0;
+    let column = -1;
     let hasFormula = false;
     await this.visit(key, (element, stored) => {
       if (element.local === "row") {

@@ -42,8 +42,9 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
     attributes = 0;
   };
   const countAttribute = () => {
-    if (++attributes > ATTRIBUTES_MAX)
+    if (++attributes > ATTRIBUTES_MAX) {
       throw new ModelDefect(`an element has more than ${ATTRIBUTES_MAX} attributes`);
+    }
   };
   parser.onattribute = countAttribute;
   // The parser reports attributes only at the end of a tag, so the distance between tags is bounded as well.
@@ -73,8 +74,9 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
   };
   await archive.read(key, (chunk) =>
     locating(() => {
-      if (bytesSinceTag > TOKEN_LENGTH_MAX)
+      if (bytesSinceTag > TOKEN_LENGTH_MAX) {
         throw new ModelDefect(`a tag or text exceeds ${TOKEN_LENGTH_MAX} bytes`);
+      }
       bytesSinceTag += chunk.length;
       parser.write(decode(chunk));
     }),

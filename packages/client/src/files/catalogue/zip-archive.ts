@@ -82,10 +82,11 @@ export class ZipArchive {
     } catch (cause) {
       throw asDefect(cause, "the file is truncated or is not a ZIP archive");
     }
-    if (expanded > limit)
+    if (expanded > limit) {
       throw new ModelDefect(
         `the archive looks like a zip bomb: its ${source.size} bytes expand to ${expanded}, and the limit is ${limit}`,
       );
+    }
     return new ZipArchive(entries);
   }
 

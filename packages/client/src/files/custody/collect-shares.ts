@@ -31,10 +31,12 @@ export async function collectShares(
   apis: readonly Pick<Api, "shares">[],
   { request, binding, custody, recipient, signal: caller, timer = systemTimer }: ShareCollection,
 ): Promise<readonly CustodianOutcome[]> {
-  const [decided, finished] = [new AbortController(), new AbortController()];
+  const decided = new AbortController();
+  const finished = new AbortController();
   const retrySignal = AbortSignal.any([caller, decided.signal]);
   const signal = AbortSignal.any([caller, finished.signal]);
-  let [valid, unusable] = [0, 0];
+  let valid = 0;
+  let unusable = 0;
 
   async function ask(share: KeyShare): Promise<ShareOutcome> {
     const release = { binding, share, recipient: recipient.publicKey };

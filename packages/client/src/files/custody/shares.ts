@@ -86,8 +86,9 @@ export async function decryptShare(
   { encrypted, digest }: EncryptedShare,
 ): Promise<Uint8Array | undefined> {
   const plaintext = await decryptBytes(encrypted, custodian);
-  if (plaintext === undefined || !equalBytes(plaintext.subarray(0, DIGEST_BYTES), bindingDigest(binding)))
+  if (plaintext === undefined || !equalBytes(plaintext.subarray(0, DIGEST_BYTES), bindingDigest(binding))) {
     return undefined;
+  }
   const share = plaintext.slice(DIGEST_BYTES);
   return equalBytes(shareDigest(binding, share), digest) ? share : undefined;
 }
@@ -145,10 +146,8 @@ export function decryptReleasedKey(
   binding: ShareBinding,
   encrypted: Uint8Array,
 ): EncryptionKeyPair | undefined {
-  const [ephemeral, masked] = [
-    encrypted.slice(0, ENCRYPTION_KEY_BYTES),
-    encrypted.slice(ENCRYPTION_KEY_BYTES),
-  ];
+  const ephemeral = encrypted.slice(0, ENCRYPTION_KEY_BYTES);
+  const masked = encrypted.slice(ENCRYPTION_KEY_BYTES);
   const secret = sharedSecret(reader, ephemeral);
   const key = secret && encryptionKeyPairOf(maskKey(masked, secret, ephemeral, reader.publicKey));
   return key && equalBytes(encryptReleasedKey(key, binding, reader.publicKey), encrypted) ? key : undefined;

@@ -177,8 +177,9 @@ class ContentsReader {
       (space, key) => this.get(space, key),
       { kind: "lot", id },
       onPending,
-    ))
+    )) {
       recalls.push(it);
+    }
     return {
       record: { kind: "lot", value: lot.record },
       findings: [...pending, ...lotFindings(lot.record, recalls)],
@@ -230,8 +231,9 @@ class ContentsReader {
     const thread = (await this.source.thread(id))
       .slice(0, unit.seq)
       .map((it) => (isRevealed(it.kind) ? it : { ...it, disclosed: undefined }));
-    if (verifyThread(this.source.chain, unit, thread, isRevealed) !== undefined)
+    if (verifyThread(this.source.chain, unit, thread, isRevealed) !== undefined) {
       throw unproven("the events do not match the unit's hash");
+    }
     return thread;
   }
 

@@ -85,16 +85,18 @@ function requireDisclosable({ excerpt, thread, include }: Evidence, { record }: 
     excerpt.entries.every((it) => DISCLOSABLE.has(numberOfKey(it.key))),
     "a disclosure has only entries of the listed keyspaces",
   );
-  if (include.length > 0 && (record.kind !== "unit" || record.value.passport !== "open"))
+  if (include.length > 0 && (record.kind !== "unit" || record.value.passport !== "open")) {
     throw new InputError(
       `only a unit with an open passport can reveal its ${include.join(" and ")}`,
       "Disclose the record without them.",
     );
-  if (thread.length > DISCLOSED_EVENTS_MAX)
+  }
+  if (thread.length > DISCLOSED_EVENTS_MAX) {
     throw new InputError(
       `the unit has ${thread.length} events, and a disclosure holds at most ${DISCLOSED_EVENTS_MAX}`,
       "Disclose its certificates instead.",
     );
+  }
 }
 
 function readInChannel(
@@ -115,19 +117,22 @@ function readInChannel(
 /** The channel's id, if the main chain can verify the channel's current validators. */
 async function anchoredChannel(main: ExcerptNode, channel: ExcerptNode): Promise<Id<"chan">> {
   const { value: link } = await channel.light.read(channelLink, SINGLETON_KEY);
-  if (link === undefined)
+  if (link === undefined) {
     throw new InputError("this chain is not a channel", "Its records are public already.");
+  }
   const [{ value: record }, { value: anchor }] = await Promise.all([
     main.light.read(channels, link.id),
     main.light.read(channelAnchors, link.id),
   ]);
-  if (record === undefined || anchor === undefined || record.status === "PROPOSED")
+  if (record === undefined || anchor === undefined || record.status === "PROPOSED") {
     throw new InputError("the channel has not opened on the main chain", "Every founder must join it first.");
-  if (anchor.epoch !== channel.light.trusted.epoch)
+  }
+  if (anchor.epoch !== channel.light.trusted.epoch) {
     throw new InputError(
       "the main chain does not have the channel's current validators",
       "Run the channel's relayer, then try again.",
     );
+  }
   return link.id;
 }
 
@@ -138,8 +143,9 @@ export async function prepareDisclosure(
   { subject, include: chosen = [], title }: DisclosureRequest,
   crypto: LightCrypto = PORTABLE_CRYPTO,
 ): Promise<PreparedDisclosure> {
-  if (title !== undefined && (title === "" || utf8Length(title) > DISCLOSED_TITLE_BYTES_MAX))
+  if (title !== undefined && (title === "" || utf8Length(title) > DISCLOSED_TITLE_BYTES_MAX)) {
     throw new InputError("invalid title", `Use 1 to ${DISCLOSED_TITLE_BYTES_MAX} bytes.`);
+  }
   const include = [...new Set(chosen)];
   const id = await anchoredChannel(main, channel);
   const source = new NodePassportSource(channel.api, channel.light);

@@ -39,9 +39,11 @@ export class ExcerptReader implements ProvenReader {
   private readonly used = new Set<Entry>();
 
   constructor(hasher: Hasher, root: Digest, entries: readonly Entry[]) {
-    for (const { proof, ...claim } of entries)
-      if (isRejection(verifyProof(hasher, toStateRoot(root), claim, proof)))
+    for (const { proof, ...claim } of entries) {
+      if (isRejection(verifyProof(hasher, toStateRoot(root), claim, proof))) {
         throw unproven("an entry does not match the state root");
+      }
+    }
     this.entries = new Map(entries.map((it) => [bytesToKey(it.key), it]));
     const { value } = this.entry(HEAD_KEY);
     if (value === undefined) throw unproven("the state has no ledger head");
@@ -79,8 +81,9 @@ async function fetchExcerpt({ api, light }: ExcerptNode, keys: readonly Uint8Arr
   await light.verifyHead(head);
   const { height, stateRoot, finality } = head;
   const entries = proofs.map(({ key, value, proof }) => ({ key, value, proof }));
-  if (height < minHeight)
+  if (height < minHeight) {
     throw new ClientError("STALE", api.url, `got height ${height}, expected at least ${minHeight}`);
+  }
   return { finality, state: new ExcerptReader(light.chain.hasher, stateRoot, entries) };
 }
 
@@ -96,8 +99,9 @@ export async function proveReads<T>(
     await use({
       async read(space, key) {
         keys.set(bytesToKey(storeKey(space, key)), storeKey(space, key));
-        if (keys.size > EXCERPT_ENTRIES_MAX)
+        if (keys.size > EXCERPT_ENTRIES_MAX) {
           throw unproven(`it needs more than ${EXCERPT_ENTRIES_MAX} records, so include less`);
+        }
         const proven = await source.read(space, key);
         minHeight = Math.max(minHeight, proven.height);
         return proven;

@@ -128,10 +128,12 @@ function subjectSection(disclosure: VerifiedDisclosure): ReportSection {
   const title: OptionalRow = ["Title (not verified)", choices?.title];
   const recalled: OptionalRow = ["Open recalls", recalls && (countOf(recalls) ?? "None")];
   const id: OptionalRow = ["Id in the channel", idTextOf(disclosure.subject)];
-  if (record.kind === "unit")
+  if (record.kind === "unit") {
     return section("Unit", title, ...unitRows(record.value, contents), recalled, id);
-  if (record.kind === "lot")
+  }
+  if (record.kind === "lot") {
     return section("Lot", title, ...lotRows(record.value, contents.producer), recalled, id);
+  }
   return section("Certificate", title, ...certificateRows(record.value, contents.certificates?.[0]), id);
 }
 

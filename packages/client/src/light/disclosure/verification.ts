@@ -110,8 +110,9 @@ async function readChannel(main: MainChain, id: Id<"chan">) {
     main.read(channelAnchors, id),
   ]);
   // Anyone can register a channel with another channel's validators. It opens only with their signatures.
-  if (record === undefined || anchor === undefined || record.status === "PROPOSED")
+  if (record === undefined || anchor === undefined || record.status === "PROPOSED") {
     throw unproven("the channel has not opened on the main chain");
+  }
   return { id, record, anchor, time };
 }
 type KnownChannel = Awaited<ReturnType<typeof readChannel>>;

@@ -27,8 +27,9 @@ function parseUrl(text: string): URL {
 
 /** The usual messages and advice of these errors are about a node. */
 function toVerifierError(origin: string, cause: unknown): unknown {
-  if (cause instanceof ApiError)
+  if (cause instanceof ApiError) {
     return new InputError(`the verifier at ${origin} did not accept the tap`, cause.message, cause.code);
+  }
   if (!(cause instanceof ClientError)) return cause;
   return new InputError(
     `the verifier at ${origin} gave no valid response (${cause.code})`,

@@ -31,7 +31,7 @@ export class BlockRing {
     this.newest = overlay.get(ledgerHead, SINGLETON_KEY)?.header.height ?? 0;
     // The ring has no gaps, so a binary search finds its start.
     this.oldest = 1;
-    for (let present = this.newest; this.oldest < present; ) {
+    for (let present = this.newest; this.oldest < present;) {
       const middle = Math.floor((this.oldest + present) / 2);
       if (overlay.get(blocks, Height.of(middle)) === undefined) this.oldest = middle + 1;
       else present = middle;

@@ -133,8 +133,9 @@ export function limitOf(
 ): number {
   const { number, defaultValue } = CHAIN_PARAMETERS[name];
   const value = Number(state.get(parameters, number)?.value ?? defaultValue);
-  if (name !== "quotaOps")
+  if (name !== "quotaOps") {
     return withRaise(state, account, participant, name, limitFor(participant, name, value));
+  }
   const quota = withRaise(state, account, participant, name, value);
   return groupOf(participant) === undefined ? quota : Math.min(quota, CUSTOMER_QUOTA.full);
 }
@@ -220,12 +221,13 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const budget = budgetOf(state, payer, payer && participant);
   const regular = [budget];
   // L-55: one stolen key must not be able to stop the others.
-  if (payer !== undefined && isShared(payer))
+  if (payer !== undefined && isShared(payer)) {
     regular.push({
       id: { payer, isReserve: false, key: isManaged(payer) ? state.get(keys, sender)?.id : sender },
       bytesPerDay:
         budget.bytesPerDay / (payer.by === "appointee" ? APPOINTEES_PER_BUDGET : KEYS_PER_SHARED_QUOTA),
     });
+  }
   const registrar = sharingRegistrarOf(participant);
   const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
   const customers = registrar && ({ account: registrar, by: "customers" } as const);

@@ -77,8 +77,9 @@ export function importAllowanceOf(state: StateView, account: Id<"acct">, now: Na
   // A member without a registrar was added by the genesis or by a vote.
   const startsAt = registrar === undefined ? memberSince : importsFrom;
   const used = state.get(importUsage, account) ?? NOTHING;
-  if (status !== "VERIFIED" || startsAt === undefined || now < startsAt)
+  if (status !== "VERIFIED" || startsAt === undefined || now < startsAt) {
     return { startsAt, used, left: NOTHING };
+  }
   const left = {
     bytes: Math.max(0, parameterValue(state, "importMiB") * MIB - used.bytes),
     objects: Math.max(0, parameterValue(state, "importObjects") - used.objects),
@@ -96,8 +97,9 @@ export function chargeImport(
   const { used, left } = importAllowanceOf(state, account, now);
   const bytes = cost.bytes <= left.bytes ? cost.bytes : 0;
   const objects = Math.min(cost.objects, left.objects);
-  if (bytes > 0 || objects > 0)
+  if (bytes > 0 || objects > 0) {
     state.put(importUsage, account, { bytes: used.bytes + bytes, objects: used.objects + objects });
+  }
   return bytes > 0;
 }
 

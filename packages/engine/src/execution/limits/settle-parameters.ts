@@ -29,7 +29,8 @@ export function settleParameters(catalog: Catalog, overlay: Overlay): void {
     );
   };
   for (const name of catalog.parameterNames) {
-    const [parameter, value] = [catalog.parameter(name), current(name)];
+    const parameter = catalog.parameter(name);
+    const value = current(name);
     const min = parameterMin(parameter, hasFastPeriods(overlay));
     set(parameter, value < min ? min : value > parameter.max ? parameter.max : value);
   }

@@ -100,8 +100,9 @@ export class StorageMeter {
   start(ops: readonly Named[], account: Id<"acct"> | undefined): void {
     // A machine's routine uploads must not use up its owner's allowance.
     if (account === undefined || this.payer?.by === "machine") return;
-    if (ops.every((it) => this.registry.operation(it.kind).isImport))
+    if (ops.every((it) => this.registry.operation(it.kind).isImport)) {
       this.importer = { account, openObjects: usageOf(this.overlay, account).openObjects };
+    }
   }
 
   /**

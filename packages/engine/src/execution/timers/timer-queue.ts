@@ -159,8 +159,9 @@ export class TimerQueue {
       const queue = overlay.get(timerQueues, name);
       if (queue === undefined || (movesLeft > 0 && movesLeftIn(overlay, name) === 0)) continue;
       const key = firstKey(new QueuePages(overlay, name, queue), queue.root);
-      if (first === undefined || compareBytes(key.subarray(DUE_OFFSET), first.subarray(DUE_OFFSET)) < 0)
+      if (first === undefined || compareBytes(key.subarray(DUE_OFFSET), first.subarray(DUE_OFFSET)) < 0) {
         first = key;
+      }
     }
     return { movesLeft, key: first && timerKeyOf(first) };
   }

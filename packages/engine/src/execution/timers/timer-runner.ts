@@ -118,8 +118,9 @@ export class TimerRunner {
     if (refusal === undefined) this.applyChanges();
     else overlay.revert(mark);
     // A deadline that has passed must not move in a later outage.
-    if (refusal?.code === "HANDLER_FAULT")
+    if (refusal?.code === "HANDLER_FAULT") {
       park(overlay, registry, key, delay > 0n ? entry : { ...entry, pausedBefore: undefined }, now);
+    }
     overlay.commit();
     const outcome = {
       refusal: refusal && toRefusalRecord(refusal, undefined),

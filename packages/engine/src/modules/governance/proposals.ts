@@ -560,9 +560,11 @@ function castVote(ctx: Context, id: ProposalId, proposal: Proposal, approves: bo
   else updateOutcome(ctx, id, next, false);
   if (!approves) return;
   // Otherwise one validator could complete an abandoned rival, whose execution would reject this proposal.
-  for (const [rivalId, rival] of rivalsOf(ctx, id, proposal.action))
-    if (isApprovedBy(rival, ctx.acting) && !isSameAction(rival.action, proposal.action))
+  for (const [rivalId, rival] of rivalsOf(ctx, id, proposal.action)) {
+    if (isApprovedBy(rival, ctx.acting) && !isSameAction(rival.action, proposal.action)) {
       castVote(ctx, rivalId, rival, false);
+    }
+  }
 }
 
 function requireVotable(ctx: Context, id: ProposalId, isValidatorApproval = false): Proposal {

@@ -223,8 +223,9 @@ export const rotateValidatorKey = operation({
     if (ctx.now < allowedAt) refuse("STILL_WAITING", { until: Nanos.of(allowedAt) });
     admit(ctx, { participant, key: newKey, proof, replaces: key });
     // A rotation that never completes counts too, because every node keeps the lane of its key.
-    for (const it of [key, newKey])
+    for (const it of [key, newKey]) {
       ctx.put(validators, it, { ...ctx.require(validators, it), rotationsRefillAt: refillAt });
+    }
   },
 });
 
@@ -402,7 +403,8 @@ export const evidenceSchema = variant({
 
 function applyDoubleBatch(ctx: Context, first: SignedBatch, second: SignedBatch): void {
   requireUnsuspendedValidator(ctx, first.lane);
-  const [a, b] = [signedItem(ctx, first), signedItem(ctx, second)];
+  const a = signedItem(ctx, first);
+  const b = signedItem(ctx, second);
   const conflicts = equalBytes(first.lane, second.lane) && first.seq === second.seq;
   check(conflicts && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
   requireSignatures(ctx, [a, b]);

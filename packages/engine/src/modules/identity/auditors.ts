@@ -107,6 +107,7 @@ export const revoke = operation({
 });
 
 export function revokeAuditorsOf(ctx: Context, company: Id<"acct">): void {
-  for (const auditor of ctx.get(companyAuditors, company) ?? [])
+  for (const auditor of ctx.get(companyAuditors, company) ?? []) {
     ctx.remove(auditorGrants, { company, auditor });
+  }
 }

@@ -21,8 +21,9 @@ const UNPAID_STORAGE_DIVISOR = 2;
 export function recordPayingCustomer(ctx: Context, account: Id<"acct">): void {
   if (!isAdmitted(ctx.get(participants, account))) return;
   ctx.put(payingCustomers, account, true);
-  for (const by of ["key", "session"] as const)
+  for (const by of ["key", "session"] as const) {
     if (ctx.get(allowanceUsage, { account, by }) !== undefined) ctx.remove(allowanceUsage, { account, by });
+  }
 }
 
 /** Returns the total of the registrar's customers, or undefined if the account is not an admitted customer. */

@@ -19,13 +19,14 @@ export function recordPayer(
 ): void {
   if (!isAdmitted(ctx.get(participants, account))) return;
   const known = ctx.get(knownPayers, account);
-  if (known === undefined)
+  if (known === undefined) {
     ctx.put(knownPayers, account, { currency, payer, paid: amount, isConfirmed: false, recovers: undefined });
-  else if (known.currency === currency && payer !== undefined && isSameId(known.payer, payer)) {
+  } else if (known.currency === currency && payer !== undefined && isSameId(known.payer, payer)) {
     const paid = Amount.of(Math.min(known.paid + amount, Amount.max));
     ctx.put(knownPayers, account, { ...known, paid, recovers: recovers ?? known.recovers });
-  } else if (known.currency !== currency || amount >= known.paid)
+  } else if (known.currency !== currency || amount >= known.paid) {
     ctx.put(knownPayers, account, { ...known, payer: undefined, recovers: undefined });
+  }
 }
 
 export function mayRecover(
@@ -64,7 +65,8 @@ export const setRecoveryCode = operation({
   by: ["key"],
   run(ctx, { recoveryCode, byBank }) {
     const id = ctx.acting;
-    const [participant, known] = [ctx.require(participants, id), ctx.get(knownPayers, id)];
+    const participant = ctx.require(participants, id);
+    const known = ctx.get(knownPayers, id);
     check(isAdmitted(participant), "WRONG_STATUS", { reason: "only a private customer has a recovery code" });
     check(!byBank || known?.payer !== undefined, "WRONG_STATUS", {
       reason: "you have no known bank account",

@@ -55,9 +55,11 @@ export function endDelegation(
   const pair = { from, to };
   const { id, until, staff, accepted } = ctx.require(delegations, pair);
   ctx.cancelTimer(delegationExpires, until, pair);
-  if (staff === undefined)
+  if (staff === undefined) {
     updateParticipant(ctx, from, { delegates: withoutId(ctx.require(participants, from).delegates, to) });
-  else if (accepted) leaveStaff(ctx, from, to);
+  } else if (accepted) {
+    leaveStaff(ctx, from, to);
+  }
   ctx.remove(delegations, pair);
   ctx.emit(outcome, { delegation: id, from, to });
 }

@@ -90,7 +90,8 @@ export const removeDevice = operation({
   events: [removed],
   alwaysAllowed: true,
   run(ctx, { key }) {
-    const [from, by] = [ctx.acting, requireAppointer(ctx)];
+    const from = ctx.acting;
+    const by = requireAppointer(ctx);
     const to = findDevice(ctx, key)?.to;
     // The same refusal as for another company's key, so it does not reveal whether that is still in use.
     check(to !== undefined, "NOT_FOUND", { record: delegations.name });

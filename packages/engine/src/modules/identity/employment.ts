@@ -72,8 +72,9 @@ function employersOf(ctx: Context, member: Id<"acct">): readonly Employer[] {
 function countMember(ctx: Context, company: Id<"acct">, member: Id<"acct">, change: 1 | -1): void {
   const { generation, appointedBy: by } = staffRecord(ctx, company, member);
   const employer = { company, generation };
-  for (const other of employersOf(ctx, member))
+  for (const other of employersOf(ctx, member)) {
     addToCounter(ctx, staffLinks, linkBetween(employer, other), change);
+  }
   countLegalEntity(ctx, employer, member, change);
   if (by === undefined) return;
   const bounds = ctx.get(delegations, { from: company, to: by.administrator })?.staff?.administers;
@@ -83,6 +84,7 @@ function countMember(ctx: Context, company: Id<"acct">, member: Id<"acct">, chan
 
 function countLegalEntity(ctx: Context, employer: Employer, member: Id<"acct">, change: 1 | -1): void {
   const legalDigest = verifiedLegalDigest(ctx, member);
-  if (legalDigest !== undefined)
+  if (legalDigest !== undefined) {
     addToCounter(ctx, staffLinks, { kind: "legalEntity", employer, legalDigest }, change);
+  }
 }

@@ -54,8 +54,9 @@ export function requireCandidate(ctx: Context, id: Id<"acct">, role?: Role): Par
   const participant = ctx.require(participants, id);
   const { status, suspendedFrom, suspendedUntil } = participant;
   check((suspendedUntil === undefined ? status : suspendedFrom) === "VERIFIED", "NOT_VERIFIED");
-  if (role !== undefined && !hasRole(participant, role, ctx.now))
+  if (role !== undefined && !hasRole(participant, role, ctx.now)) {
     refuse("ROLE_MISSING", { role, participant: id });
+  }
   return participant;
 }
 
@@ -133,7 +134,8 @@ function employsAny(state: StateView, { employer }: Group, { members }: Group, n
  * the same legal entity as the other participant.
  */
 export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, now: Nanos): boolean {
-  const [groupA, groupB] = [groupOf(state, a, now, "all"), groupOf(state, b, now, "all")];
+  const groupA = groupOf(state, a, now, "all");
+  const groupB = groupOf(state, b, now, "all");
   if (!areDisjoint(state, groupA, groupB, now)) return false;
   return !sharesLegalEntity(state, groupA, b) && !sharesLegalEntity(state, groupB, a);
 }
@@ -152,7 +154,8 @@ function areDisjoint(state: StateView, groupA: Group, groupB: Group, now: Nanos)
  * I-4: a party that would lose money by such a link takes the place of `arbiter`.
  */
 export function isImpartial(state: StateView, arbiter: Id<"acct">, side: Id<"acct">, now: Nanos): boolean {
-  const [own, other] = [groupOf(state, arbiter, now, "confirmed"), groupOf(state, side, now, "confirmed")];
+  const own = groupOf(state, arbiter, now, "confirmed");
+  const other = groupOf(state, side, now, "confirmed");
   return areDisjoint(state, own, other, now) && !sharesLegalEntity(state, own, side);
 }
 

@@ -121,8 +121,9 @@ export const registerParticipant = operation({
     const binding = firstKeyBinding({ legalDigest, name, country, recovery }, by);
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding, proof });
-    if (recovery !== undefined)
+    if (recovery !== undefined) {
       claimKey(ctx, { algorithm: "ed25519", ...recovery, record, binding: recoveryKeyBinding(key) });
+    }
     const status = isSelfRegistration ? "UNVERIFIED" : "VERIFIED";
     const memberSince = isSelfRegistration ? undefined : ctx.now;
     const fields = { key, legalDigest, name, country, status, registrar: by, memberSince } as const;
@@ -207,8 +208,9 @@ function addRole(
   if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
   const others = roles.filter((it) => it.role !== role);
   updateParticipant(ctx, id, { roles: [...others, { role, by, until }] });
-  if (registrar !== undefined && by !== undefined && PART_OWNER_ROLES.includes(role))
+  if (registrar !== undefined && by !== undefined && PART_OWNER_ROLES.includes(role)) {
     updateParticipant(ctx, id, { importsFrom: scheduleImportAllowance(ctx, by, importsFrom, ctx.now) });
+  }
   ctx.emit(roleGranted, { participant: id, role, until, by });
 }
 
@@ -401,8 +403,9 @@ function requireConsent(ctx: Context, consenter: Id<"acct">, consent: Consent | 
 /** I-4: one registrar could otherwise make a side's affiliate eligible as its arbiter. */
 function completesSeparation(ctx: Context, a: Id<"acct">, b: Id<"acct">): boolean {
   const recorder = soleRegistrar(ctx, "unconfirmedAffiliates", a, b);
-  if (recorder !== undefined && (equalBytes(recorder, ctx.acting) || !isRegistrar(ctx, recorder)))
+  if (recorder !== undefined && (equalBytes(recorder, ctx.acting) || !isRegistrar(ctx, recorder))) {
     return true;
+  }
   const first = soleRegistrar(ctx, "endingAffiliates", a, b);
   return first !== undefined && isRegistrar(ctx, first) && isImpartial(ctx, first, ctx.acting, ctx.now);
 }

@@ -60,10 +60,11 @@ function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appoi
   check(roles.includes("administrator") === (administers !== undefined), "NOT_PERMITTED", {
     reason: "an administrator needs bounds, and no other role has them",
   });
-  for (const role of administers?.roles ?? [])
+  for (const role of administers?.roles ?? []) {
     check(APPOINTABLE_ROLES.includes(role), "NOT_PERMITTED", {
       reason: `only the company grants the role ${role}`,
     });
+  }
   if (!roles.includes("approver")) return;
   check(ctx.get(participants, to) !== undefined, "NOT_PERMITTED", {
     reason: "a managed account cannot be an approver",
@@ -139,14 +140,16 @@ export const appoint = operation({
   codes: ["ADMINISTRATOR_LIMIT"],
   events: [appointed],
   run(ctx, { key, proof, keyUntil, ...terms }) {
-    const [company, by] = [ctx.acting, requireAppointer(ctx)];
+    const company = ctx.acting;
+    const by = requireAppointer(ctx);
     // Other accounts are free to create, and each would gain the budgets of its staff.
     requireVerified(ctx, company);
     const to = ctx.newId("acct");
     putDelegation(ctx, to, { ...newAppointment(ctx, to, terms, by), accepted: true }, appointed);
     const bounds = by && staffRecord(ctx, company, by.administrator).administers;
-    if (bounds !== undefined)
+    if (bounds !== undefined) {
       check(bounds.people < bounds.peopleMax, "ADMINISTRATOR_LIMIT", { peopleMax: bounds.peopleMax });
+    }
     joinStaff(ctx, company, to);
     ctx.put(managedAccounts, to, { company, devices: [] });
     registerDevice(ctx, { to, key, proof, until: keyUntil });

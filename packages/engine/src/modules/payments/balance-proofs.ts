@@ -27,8 +27,9 @@ export function proveEntry(
   const absent = absentBalanceOf({ key, value });
   if (absent === undefined) return { value, proof: tree.prove(key, value) };
   const { value: list, proof } = proveEntry(tree, reader, storeKey(accountCurrencies, absent.account));
-  if (list !== undefined && proof.kind === "blinded")
+  if (list !== undefined && proof.kind === "blinded") {
     return { value, proof: { ...proof, kind: "unlisted", list } };
+  }
   return { value, proof: proveEntry(tree, reader, storeKey(participants, absent.account)).proof };
 }
 
@@ -46,8 +47,9 @@ export function verifyEntryProof(
   const absent = absentBalanceOf(claim);
   if (absent === undefined) return verify(claim, proof);
   const { account, currency } = absent;
-  if (proof.kind !== "unlisted")
+  if (proof.kind !== "unlisted") {
     return verify({ key: storeKey(participants, account), value: undefined }, proof);
+  }
   const codes = decode(accountCurrencies.value, proof.list);
   if (isRejection(codes) || codes.includes(currency)) return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   return verify(

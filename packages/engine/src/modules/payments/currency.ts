@@ -158,8 +158,9 @@ export const mint = operation({
     else check(ctx.via === "key", "NOT_PERMITTED", { reason: "a session can mint only a bank credit" });
     // BK-2: anyone can pay into any account, so a small payment must not decide whose account it is.
     const payee = { account: to, currency: code };
-    if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0))
+    if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0)) {
       ctx.put(payerAccounts, payee, { payer: source.payer, amount });
+    }
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
     const supply = changeSupply(ctx, code, amount);

@@ -102,8 +102,9 @@ export function multiplyAmount(unitAmount: Amount, count: number): Amount {
 
 /** L-51: `total` includes `part` unless money has been created or lost, and the node must then stop. */
 function subtractCovered(total: Amount, part: Amount, name: string): Amount {
-  if (part > total)
+  if (part > total) {
     throw new FatalError(`money invariant broken: ${name} is ${total}, but must include ${part}`);
+  }
   return Amount.of(total - part);
 }
 

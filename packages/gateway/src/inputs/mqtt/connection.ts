@@ -107,11 +107,12 @@ export class Connection {
     if (removed.length > 0) await client.unsubscribeAsync(removed);
     for (const topic of added) {
       const [grant] = await client.subscribeAsync(topic, { qos: 1 }).catch(() => []);
-      if (grant?.qos !== 1)
+      if (grant?.qos !== 1) {
         throw new InputError(
           `the broker did not grant a subscription to ${topic} with QoS 1`,
           "Check the broker's access rules for this user.",
         );
+      }
     }
     await this.commit([], { ...this.session, topics });
     this.context.log.info(`subscribed to ${topics.join(", ")}`);
@@ -121,10 +122,11 @@ export class Connection {
     const payload = Buffer.from(data);
     const key = messageKey(messageId, topic, payload);
     if (dup && hasMessage(this.session, key)) return await this.commits;
-    if (qos === 0 && !this.hasWarnedOfQos)
+    if (qos === 0 && !this.hasWarnedOfQos) {
       this.context.log.warn(
         `${topic} is published with QoS 0, so its messages are lost while the gateway is away`,
       );
+    }
     this.hasWarnedOfQos ||= qos === 0;
     const subscription = this.settings.subscriptions.find((it) => matchesTopic(it.topic, topic));
     const items: readonly Item[] =

@@ -22,8 +22,9 @@ class PayloadError extends Error {
 }
 
 function decode(payload: Uint8Array): string {
-  if (payload.length > PAYLOAD_BYTES_MAX)
+  if (payload.length > PAYLOAD_BYTES_MAX) {
     throw new PayloadError(`the payload has ${payload.length} bytes, but the limit is ${PAYLOAD_BYTES_MAX}`);
+  }
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(payload);
   } catch (cause) {
@@ -53,8 +54,9 @@ function* flatten(value: unknown, path: readonly string[], time: Nanos): Generat
   if (typeof value === "number" && !Number.isFinite(value)) throw new PayloadError("a number is too large");
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") {
     const name = path.join(".");
-    if (name.length > NAME_LENGTH_MAX)
+    if (name.length > NAME_LENGTH_MAX) {
       throw new PayloadError(`a name has ${name.length} characters, but the limit is ${NAME_LENGTH_MAX}`);
+    }
     yield { kind: "observation", time, name, value };
   } else for (const [key, it] of Object.entries(value ?? {})) yield* flatten(it, [...path, key], time);
 }
@@ -63,8 +65,9 @@ function parse({ format, name, timeField }: Subscription, { topic, payload, rece
   const text = decode(payload);
   const value = format === "text" ? text.trim() : parseJson(text);
   const topicName = name ?? topic.slice(topic.lastIndexOf("/") + 1);
-  if (typeof value !== "object" || value === null || Array.isArray(value))
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return [...flatten(value, [topicName], receivedAt)];
+  }
   const fields = new Map<string, unknown>(Object.entries(value));
   const time = fields.has(timeField) ? timeOf(fields.get(timeField), timeField) : receivedAt;
   fields.delete(timeField);

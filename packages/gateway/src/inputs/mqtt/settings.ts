@@ -42,9 +42,11 @@ function parseFilter(text: string): string | undefined {
 
 /** Whether a filter matches a topic or, if `topic` is a filter too, whether some topic matches both. */
 export function matchesTopic(filter: string, topic: string): boolean {
-  const [wanted, actual] = [filter.split("/"), topic.split("/")];
+  const wanted = filter.split("/");
+  const actual = topic.split("/");
   for (let at = 0; at < Math.max(wanted.length, actual.length); at++) {
-    const [a, b] = [wanted[at], actual[at]];
+    const a = wanted[at];
+    const b = actual[at];
     if (a === "#" || b === "#") return true;
     if (a === undefined || b === undefined || (a !== b && a !== "+" && b !== "+")) return false;
   }
@@ -57,12 +59,13 @@ function readSubscriptions(input: ConfigSection): readonly Subscription[] {
     const expected = "a topic filter such as factory/mill/+";
     const topic = section.parsed("topic", expected, parseFilter) ?? section.missing("topic");
     const other = subscriptions.find((it) => matchesTopic(it.topic, topic));
-    if (other !== undefined)
+    if (other !== undefined) {
       section.fail(
         "topic",
         `overlaps ${other.topic}`,
         "A broker may deliver such messages twice. Use distinct filters.",
       );
+    }
     subscriptions.push({
       topic,
       format: section.choice("format", ["json", "text"]) ?? "json",
@@ -70,8 +73,9 @@ function readSubscriptions(input: ConfigSection): readonly Subscription[] {
       timeField: section.text("time-field") ?? "time",
     });
   }
-  if (subscriptions.length > FILTERS_MAX)
+  if (subscriptions.length > FILTERS_MAX) {
     input.fail("topics", `expected at most ${FILTERS_MAX} filters`, "Combine some with wildcards.");
+  }
   return subscriptions.length > 0 ? subscriptions : input.missing("topics");
 }
 
@@ -80,8 +84,9 @@ function readTls(section: ConfigSection, url: string): MqttSettings["tls"] {
   const given = keys.find((it) => section.has(it));
   if (given !== undefined && !url.startsWith("mqtts:")) section.fail(given, "needs an mqtts:// URL");
   const [ca, cert, key] = keys.map((it) => readSettingFile(section, it));
-  if ((cert === undefined) !== (key === undefined))
+  if ((cert === undefined) !== (key === undefined)) {
     section.missing(cert === undefined ? "cert-file" : "key-file");
+  }
   return { ...(ca && { ca }), ...(cert && key && { cert, key }) };
 }
 
@@ -90,7 +95,8 @@ export function readMqttSettings(section: ConfigSection): MqttSettings {
   const url =
     parseUrl(section.text("url") ?? section.missing("url")) ??
     section.fail("url", "expected mqtt://HOST:PORT or mqtts://HOST:PORT, without a user name or a path");
-  const [username, password] = [section.text("username"), readSecret(section, "password-file")];
+  const username = section.text("username");
+  const password = readSecret(section, "password-file");
   if (password !== undefined && username === undefined) section.missing("username");
   const idAdvice =
     "The broker keeps messages under this id while the gateway is away. No other client may use it.";

@@ -29,8 +29,9 @@ async function download(
     let size = 0;
     for await (const chunk of response.body ?? []) {
       size += chunk.length;
-      if (size > DOCUMENT_BYTES_MAX)
+      if (size > DOCUMENT_BYTES_MAX) {
         throw new Error(`the response is larger than ${DOCUMENT_BYTES_MAX} bytes`);
+      }
       chunks.push(chunk);
     }
     return { status: response.status, body: Buffer.concat(chunks) };
@@ -45,8 +46,9 @@ async function download(
 /** Agents differ in the HTTP status that they send with an MTConnectError, so the document decides. */
 async function request(url: string, signal: AbortSignal): Promise<XmlElement> {
   const { status, body } = await download(url, signal);
-  if (status !== 200 && !body.includes("MTConnectError"))
+  if (status !== 200 && !body.includes("MTConnectError")) {
     throw new Error(`${url} answered with HTTP status ${status}`);
+  }
   const root = parseXml(url, body);
   if (root.name !== "MTConnectError") return root;
   const error = descendants(root, "Error")[0] ?? childAt(root, "Errors")?.children[0];

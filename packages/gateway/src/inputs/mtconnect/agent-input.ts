@@ -16,12 +16,15 @@ type Cursor = Pick<Page, "instanceId" | "next">;
 
 /** Why the agent's buffer does not continue at the cursor. Undefined if it does. */
 function gapReason(cursor: Cursor, { instanceId, first, last }: Page): string | undefined {
-  if (instanceId !== cursor.instanceId)
+  if (instanceId !== cursor.instanceId) {
     return `the MTConnect agent restarted (instance ${cursor.instanceId} is now ${instanceId}), so observations from sequence ${cursor.next} may be lost`;
-  if (first > cursor.next)
+  }
+  if (first > cursor.next) {
     return `the MTConnect agent's buffer overran, so sequences ${cursor.next} to ${first - 1n} are lost`;
-  if (last + 1n < cursor.next)
+  }
+  if (last + 1n < cursor.next) {
     return `the MTConnect agent's sequence went back from ${cursor.next - 1n} to ${last}, so observations may be lost`;
+  }
   return undefined;
 }
 
@@ -55,8 +58,9 @@ async function pageAfterGap(agent: AgentClient, cursor: Cursor): Promise<Page & 
   const page = await agent.sample();
   const current = await agent.current();
   const gap = gapReason(cursor, page);
-  if (gap === undefined || current.instanceId !== page.instanceId)
+  if (gap === undefined || current.instanceId !== page.instanceId) {
     throw new Error("the MTConnect agent's answers contradict each other");
+  }
   const lostFrom = page.instanceId === cursor.instanceId && page.first > cursor.next ? cursor.next : 0n;
   const missed = current.readings.filter((it) => it.sequence >= lostFrom && it.sequence < page.first);
   return { ...page, gap, readings: [...missed, ...page.readings.filter((it) => it.sequence < page.next)] };
@@ -94,7 +98,8 @@ export async function readAgent(
     }
     const hasAdvanced = page.next > cursor.next;
     if (hasAdvanced) cursor = await commit(page);
-    if (!hasAdvanced || page.next > page.last)
+    if (!hasAdvanced || page.next > page.last) {
       await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    }
   }
 }

@@ -54,17 +54,19 @@ function readDevice(source: string, device: XmlElement): Device {
     nameOf,
     (it: XmlElement) => it.attributes.get("id"),
   ];
-  for (const keyOf of keys)
+  for (const keyOf of keys) {
     for (const element of elements) {
       const key = keyOf(element);
       if (key) items.set(key, { name: nameOf(element), alias: aliases.get(element), form: formOf(element) });
     }
+  }
   return { name: device.attributes.get("name") ?? "", uuid: device.attributes.get("uuid") ?? "", items };
 }
 
 export function readDevices(source: string, root: XmlElement): readonly Device[] {
-  if (root.name === "MTConnectDevices")
+  if (root.name === "MTConnectDevices") {
     return descendants(root, "Device").map((it) => readDevice(source, it));
+  }
   const problem = `expected <MTConnectDevices>, found <${root.name}>`;
   throw malformedInput(source, root.line, problem, "Use an agent's Devices.xml, or its answer to /probe.");
 }

@@ -25,11 +25,13 @@ function existingFile(section: ConfigSection, key: string): string | undefined {
 }
 
 function agentInput(section: ConfigSection, url: string): Input {
-  if (section.has("file"))
+  if (section.has("file")) {
     section.fail("file", "an input reads an agent or a file", "Remove one of the two keys.");
+  }
   const { origin, pathname } = new URL(url);
-  if (/[@?#]/.test(url) || /\/(?:probe|current|sample)$/.test(pathname))
+  if (/[@?#]/.test(url) || /\/(?:probe|current|sample)$/.test(pathname)) {
     section.fail("agent", "expected the agent's address without a request or a password", `Use ${origin}.`);
+  }
   const options = { url, deviceName: section.text("device"), intervalMs: intervalMsOf(section) };
   // The agent's probe identifies the execution item, so no other names need to be guessed.
   const steps = { ...DEFAULT_STEPS, state: ["execution"] };
@@ -43,8 +45,9 @@ function fileInput(section: ConfigSection): Input {
     (isFollowed ? section.path("file") : existingFile(section, "file")) ??
     section.missing("agent", 'Set "agent" to the URL of an MTConnect agent, or "file" to an adapter log.');
   const isXml = path.toLowerCase().endsWith(".xml");
-  if (isXml && isFollowed)
+  if (isXml && isFollowed) {
     section.fail("follow", "an XML document cannot be followed", 'Use "agent" instead.');
+  }
   const deviceName = section.text("device");
   const devices = existingFile(section, "devices");
   const device =

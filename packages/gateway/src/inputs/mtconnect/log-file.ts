@@ -51,8 +51,9 @@ function ignoreMissing(error: unknown): undefined {
 async function readBytes({ path, inode }: LogFile, position: number, length: number): Promise<Buffer> {
   const handle = await open(path, "r");
   try {
-    if (inode !== undefined && (await handle.stat({ bigint: true })).ino !== inode)
+    if (inode !== undefined && (await handle.stat({ bigint: true })).ino !== inode) {
       throw new Error(`${path} was rotated while it was read`);
+    }
     const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, position);
     return buffer.subarray(0, bytesRead);
   } finally {
@@ -91,8 +92,9 @@ async function listGenerations(path: string): Promise<readonly LogFile[]> {
   const files: (LogFile & { readonly time: bigint })[] = [];
   for (const it of [...rotated, path]) {
     const stats = await stat(it, { bigint: true }).catch(ignoreMissing);
-    if (stats !== undefined && stats.size > 0n)
+    if (stats !== undefined && stats.size > 0n) {
       files.push({ path: it, inode: stats.ino, time: stats.mtimeNs });
+    }
   }
   return files.sort((a, b) => Number(a.path === path) - Number(b.path === path) || Number(a.time - b.time));
 }

@@ -62,8 +62,9 @@ export class ShdrParser {
     if (this.terminator !== undefined) {
       // A timestamp ends the document too. Otherwise one cut-off document would hide the rest of the log.
       if (time === undefined && text !== this.terminator) return [];
-      if (time !== undefined)
+      if (time !== undefined) {
         reject(`the asset before this line does not end with ${excerpt(this.terminator)}`);
+      }
       this.terminator = undefined;
       if (time === undefined) return [];
     }
@@ -85,7 +86,7 @@ export class ShdrParser {
       return undefined;
     }
     // Some adapters end each line with a pipe.
-    for (let at = 1; at < fields.length - (fields.at(-1) === "" && at > 1 ? 1 : 0); ) {
+    for (let at = 1; at < fields.length - (fields.at(-1) === "" && at > 1 ? 1 : 0);) {
       const read = this.readItem(time, fields, at);
       if (typeof read === "string") return read;
       readings.push(...read.readings);
@@ -107,8 +108,9 @@ export class ShdrParser {
     if (form === "condition") {
       const [level = "", nativeCode = "", , , ...message] = fields.slice(at + 1);
       const state = conditionStateOf(level);
-      if (state === undefined)
+      if (state === undefined) {
         return `the condition ${excerpt(field)} is ${excerpt(level)}, not NORMAL, WARNING, FAULT or UNAVAILABLE`;
+      }
       const reading = {
         kind: "condition",
         time,

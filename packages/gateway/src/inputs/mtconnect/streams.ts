@@ -85,13 +85,14 @@ function readDeviceStream(source: string, stream: XmlElement, device: Device | u
 
 export function readStreams(source: string, root: XmlElement, device: Device | undefined): Streams {
   const header = childAt(root, "Header");
-  if (root.name !== "MTConnectStreams" || header === undefined)
+  if (root.name !== "MTConnectStreams" || header === undefined) {
     throw malformedInput(
       source,
       root.line,
       `expected <MTConnectStreams> with a <Header>, found <${root.name}>`,
       ADVICE,
     );
+  }
   const sequence = (name: string) => BigInt(attribute(source, header, name, SEQUENCE));
   return {
     instanceId: attribute(source, header, "instanceId", /^\S{1,64}$/),

@@ -38,15 +38,17 @@ async function findGcode(client: TaskClient, { version, settingsDigest }: Machin
   }
   // G-code for another printer model can damage this one, so the gateway never guesses.
   const file = found.length === 1 ? found[0] : found.find((it) => equalBytes(it.digest, settingsDigest));
-  if (file === undefined)
+  if (file === undefined) {
     throw new InputError(
       `its design has ${found.length === 0 ? "no" : found.length} G-code files`,
       found.length === 0
         ? "The designer can add a .gcode file with `touchmark design add-file`."
         : "Abort the job, and choose one with `touchmark production job create --settings FILE`.",
     );
-  if (file.size > GCODE_MIB_MAX * 2 ** 20)
+  }
+  if (file.size > GCODE_MIB_MAX * 2 ** 20) {
     throw new InputError(`its G-code is larger than ${GCODE_MIB_MAX} MiB`, "Print it without the gateway.");
+  }
   return file;
 }
 

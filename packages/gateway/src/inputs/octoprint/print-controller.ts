@@ -92,8 +92,9 @@ export class PrintController {
 
   /** This runs after every print and after every restart. */
   private async deleteJobFiles(): Promise<void> {
-    for (const { name } of await this.printer.files())
+    for (const { name } of await this.printer.files()) {
       if (name.startsWith(FILE_PREFIX)) await this.printer.delete(name);
+    }
     this.mayHaveLeftovers = false;
   }
 
@@ -143,11 +144,12 @@ export class PrintController {
     try {
       return await this.source.fetch(file);
     } catch (error) {
-      if (error instanceof InputError && error.code === "FILE_MISMATCH")
+      if (error instanceof InputError && error.code === "FILE_MISMATCH") {
         await this.save(
           { rejectedFiles: [...this.state.rejectedFiles, file.id].slice(-REJECTED_FILES_MAX) },
           [mismatchCondition(error.message)],
         );
+      }
       throw error;
     }
   }
@@ -161,8 +163,9 @@ export class PrintController {
     const file = await this.findGcode(job);
     const assignment = this.assignmentOf(job.id);
     const title = `print ${assignment.prints + 1} of job ${shortId("job", job.id)}`;
-    if (!(await this.isBedClear()))
+    if (!(await this.isBedClear())) {
       return this.notice(`ready for ${title}. Clear the bed, then print ${CONFIRMATION_FILE} in OctoPrint`);
+    }
     const gcode = await this.fetch(file);
     await this.save({ assignment });
     if (job.status === "OPEN") await this.source.start(job, file);
@@ -183,8 +186,9 @@ export class PrintController {
     const sampledTo = (await this.printer.temperatures(1)).at(-1)?.time ?? Math.floor(Date.now() / 1000);
     await this.save({ print: { ...print, sampledTo, requestedAt: now(), isStepOpen: false } });
     // A commit waits for as long as the buffer is full.
-    if ((await this.printer.status()).selectedFile !== print.file)
+    if ((await this.printer.status()).selectedFile !== print.file) {
       throw new Error("another file was selected");
+    }
     await this.printer.select(print.file, { print: true });
   }
 
@@ -195,14 +199,15 @@ export class PrintController {
     if (this.unsettledSince !== undefined && Date.now() - this.unsettledSince < SETTLING_MS) return;
     const { items, sampledTo } = await temperatureItems(this.printer, print, result?.endedAt);
     const progress = [...startItems(print, this.options.step), ...items];
-    if (result !== undefined)
+    if (result !== undefined) {
       await this.finish(
         print,
         result,
         result.kind === "not-started" ? [] : [...progress, ...endItems(print, result)],
       );
-    else if (progress.length > 0)
+    } else if (progress.length > 0) {
       await this.save({ print: { ...print, sampledTo, isStepOpen: true } }, progress);
+    }
   }
 
   private async finish(print: Print, { kind, prints }: PrintResult, items: readonly Item[]): Promise<void> {

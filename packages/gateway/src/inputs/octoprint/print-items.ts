@@ -56,13 +56,13 @@ export function endItems(print: Print, { kind, prints, endedAt, error }: PrintRe
   const items: Item[] = [
     { kind: "step-end", time, outcome: kind === "succeeded" ? "completed" : "interrupted" },
   ];
-  if (kind !== "succeeded" && error !== undefined)
+  if (kind !== "succeeded" && error !== undefined) {
     items.push(condition(time, CODES.printFailed, "fault", `The print failed: ${error}`));
-  else if (kind === "unknown")
+  } else if (kind === "unknown") {
     items.push(
       condition(time, CODES.printFailed, "fault", "The print stopped, and OctoPrint has no result for it"),
     );
-  else if (kind === "failed")
+  } else if (kind === "failed") {
     items.push(
       condition(
         time,
@@ -71,10 +71,12 @@ export function endItems(print: Print, { kind, prints, endedAt, error }: PrintRe
         "The print was cancelled or the printer was disconnected",
       ),
     );
-  if (prints > 1)
+  }
+  if (prints > 1) {
     items.push(
       condition(time, CODES.extraPrint, "warning", `The file was printed ${prints} times in OctoPrint`),
     );
+  }
   return items;
 }
 

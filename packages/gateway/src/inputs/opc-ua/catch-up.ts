@@ -26,7 +26,7 @@ function samplesAfter(samples: readonly Sample[], mark: Mark): readonly Sample[]
 
 async function* readBetween(history: History, last: Mark, live: Sample): AsyncGenerator<Sample> {
   const end = markOf(live);
-  for (let mark = last; ; ) {
+  for (let mark = last; ;) {
     const { samples, hasMore } = await history.read(mark.time, end.time);
     const fresh = samplesAfter(samples, mark);
     for (const sample of fresh) {

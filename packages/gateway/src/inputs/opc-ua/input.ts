@@ -26,8 +26,9 @@ async function run(settings: Settings, context: InputContext): Promise<void> {
     const recorder = new Recorder(session, context);
     const signal = AbortSignal.any([context.signal, lost]);
     try {
-      for await (const values of subscribe(session, targets, { samplingIntervalMs, signal, log }))
+      for await (const values of subscribe(session, targets, { samplingIntervalMs, signal, log })) {
         await recorder.record(targets, values);
+      }
     } catch (error) {
       if (!context.signal.aborted) throw error;
     }

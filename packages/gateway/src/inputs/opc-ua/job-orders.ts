@@ -46,8 +46,9 @@ export function followJobOrders(
   const isPaused = state === STATES.interrupted && next === undefined;
   if (state === STATES.running || isPaused) return { active, items: [] };
   const items: Item[] = [];
-  if (active !== undefined)
+  if (active !== undefined) {
     items.push({ kind: "step-end", time, outcome: state === STATES.ended ? "completed" : "interrupted" });
+  }
   if (next !== undefined) items.push(stepStart(next, time));
   return { active: next?.id, items };
 }

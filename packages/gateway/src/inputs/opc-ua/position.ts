@@ -35,8 +35,9 @@ export function positionFromText(text: string | undefined): Position {
   const marks = new Map<string, Mark>();
   for (const entry of listField(json, "marks")) {
     const [node, time, digest] = ["node", "time", "digest"].map((key) => textField(entry, key));
-    if (node !== undefined && time !== undefined && digest !== undefined)
+    if (node !== undefined && time !== undefined && digest !== undefined) {
       marks.set(node, { time: Nanos.of(BigInt(time)), digest });
+    }
   }
   return { marks, jobOrder: textField(json, "jobOrder") };
 }

@@ -36,8 +36,9 @@ function integerOf(words: readonly unknown[], isSigned: boolean): Value {
 function convert(variant: Variant): Sample["value"] {
   const { dataType, arrayType } = variant;
   const value: unknown = variant.value;
-  if (arrayType !== VariantArrayType.Scalar)
+  if (arrayType !== VariantArrayType.Scalar) {
     return dataType === DataType.ExtensionObject ? readJobOrders(value ?? []) : undefined;
+  }
   if (value === null) return UNAVAILABLE;
   if (typeof value === "number") return Number.isFinite(value) ? value : UNAVAILABLE;
   if (typeof value === "string" || typeof value === "boolean") return value;

@@ -53,19 +53,21 @@ function readIdentity(section: ConfigSection): Identity | undefined {
   const advice = "Set certificate and private-key-file to PEM files, or remove both to have them created.";
   const certificate = parseFile(section, "certificate", (it) => new X509Certificate(it), advice);
   const privateKey = parseFile(section, "private-key-file", (it) => createPrivateKey(it), advice);
-  if (!certificate.checkPrivateKey(privateKey))
+  if (!certificate.checkPrivateKey(privateKey)) {
     section.fail("private-key-file", "this key does not belong to the certificate", advice);
+  }
   return { certificate, privateKey };
 }
 
 function readUser(section: ConfigSection, security: Security | undefined): Settings["user"] {
   if (!section.has("username") && !section.has("password-file")) return undefined;
-  if (security?.mode !== "sign-and-encrypt")
+  if (security?.mode !== "sign-and-encrypt") {
     section.fail(
       "username",
       "a password is sent only over an encrypted connection",
       "Remove the key `security`, or connect without a user name.",
     );
+  }
   return {
     userName: section.text("username") ?? section.missing("username"),
     password: readSecret(section, "password-file") ?? section.missing("password-file"),
@@ -84,10 +86,12 @@ function readVariables(section: ConfigSection): readonly Variable[] {
   const variables = nodes.keys().map((name) => read(nodes, name, false));
   // Last, so that a step's end follows the values that have the same timestamp.
   if (section.has(JOB_ORDER_LIST)) variables.push(read(section, JOB_ORDER_LIST, true));
-  if (variables.length === 0 || variables.length > VARIABLES_MAX)
+  if (variables.length === 0 || variables.length > VARIABLES_MAX) {
     section.fail("nodes", `expected 1 to ${VARIABLES_MAX} lines such as "state: ns=2;s=State"`);
-  if (new Set(variables.map((it) => it.address.text)).size < variables.length)
+  }
+  if (new Set(variables.map((it) => it.address.text)).size < variables.length) {
     section.fail("nodes", "a node id is listed twice");
+  }
   return variables;
 }
 

@@ -38,10 +38,12 @@ class NotificationQueue {
   private wake: (() => void) | undefined;
 
   add({ sequenceNumber, notificationData }: NotificationMessage): void {
-    if (this.sequenceNumber !== undefined && sequenceNumber !== this.sequenceNumber + 1)
+    if (this.sequenceNumber !== undefined && sequenceNumber !== this.sequenceNumber + 1) {
       this.fail(new Error("a notification from the server was lost"));
-    if (this.count > PENDING_VALUES_MAX)
+    }
+    if (this.count > PENDING_VALUES_MAX) {
       this.fail(new Error(`more than ${PENDING_VALUES_MAX} values are waiting to be stored`));
+    }
     if (this.failure !== undefined) return;
     this.sequenceNumber = sequenceNumber;
     const changes = (notificationData ?? []).filter((it) => it instanceof DataChangeNotification);
@@ -94,13 +96,15 @@ async function monitor(
   );
   return monitoredItems.map(({ statusCode, result, monitoringParameters }, at) => {
     const node = targets[at]?.address.text;
-    if (!isGood(statusCode))
+    if (!isGood(statusCode)) {
       throw new InputError(
         `cannot subscribe to ${node}: ${statusCode.name}`,
         "Check the node id, and that the user may read the node.",
       );
-    if (result?.revisedQueueSize === 1)
+    }
+    if (result?.revisedQueueSize === 1) {
       log.warn(`the server queues only one value of ${node}, so short changes can be missed without notice`);
+    }
     return monitoringParameters.clientHandle;
   });
 }

@@ -18,7 +18,8 @@ export const designsDomain: Domain = {
           ),
         },
         async resolve(client, query) {
-          const [price, currency] = [query.get("maxPrice"), query.get("currency")];
+          const price = query.get("maxPrice");
+          const currency = query.get("currency");
           if (price === null) return {};
           if (currency === null) throw invalidField("currency", "is required with maxPrice.");
           return { maxPrice: parseMoney(price, await client.currency(currency)) };

@@ -28,10 +28,8 @@ const customerGoods = tuple({
 });
 
 function traceOperation(): Operation {
-  const [node, row] = [
-    outputOf(traceNode.shape, "TracedRecord"),
-    outputOf(customerGoods.shape, "CustomerGoods"),
-  ];
+  const node = outputOf(traceNode.shape, "TracedRecord");
+  const row = outputOf(customerGoods.shape, "CustomerGoods");
   const properties = {
     roots: arrayOf(TEXT),
     items: arrayOf(node.schema),

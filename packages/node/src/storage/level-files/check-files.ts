@@ -41,8 +41,9 @@ export function checkBeforeOpening(directory: string): void {
 export function checkAllFiles(directory: string): void {
   requireUndamaged(directory);
   const tables = tablesToCheck(directory, Number.POSITIVE_INFINITY);
-  for (const table of withProgress("Checking database files", tables, tables.length))
+  for (const table of withProgress("Checking database files", tables, tables.length)) {
     Array.from(checkTable(table));
+  }
 }
 
 /** Throws if the manifest or a log is damaged, or a table of any level is missing. */

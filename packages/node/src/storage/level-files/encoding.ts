@@ -95,9 +95,10 @@ export class FieldReader {
 export function uncompress(compressed: Uint8Array, path: string): Uint8Array {
   const input = new FieldReader(compressed, path);
   const output = new Uint8Array(input.varint());
-  for (let at = 0; !input.isDone; ) {
+  for (let at = 0; !input.isDone;) {
     const tag = input.fixed(1);
-    const [kind, size] = [tag & 3, tag >> 2];
+    const kind = tag & 3;
+    const size = tag >> 2;
     if (kind === 0) {
       const literal = input.take(1 + (size < 60 ? size : input.fixed(size - 59)));
       output.set(literal, at);

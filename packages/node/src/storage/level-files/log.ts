@@ -10,7 +10,9 @@ const HEADER_BYTES = 7;
 const LENGTH_AT = 4;
 const LENGTH_BITS = 16;
 const TYPE_AT = 6;
-const [FULL, FIRST, LAST] = [1, 2, 4];
+const FULL = 1;
+const FIRST = 2;
+const LAST = 4;
 /** The smallest unit that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
@@ -68,7 +70,7 @@ interface Fragment {
 
 function* fragmentsOf(bytes: Uint8Array, base: number): Iterable<Fragment> {
   const view = viewOfBytes(bytes);
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const left = BLOCK_BYTES - ((base + at) % BLOCK_BYTES);
     if (left < HEADER_BYTES) {
       at += left;
@@ -92,11 +94,12 @@ function checkedPayload(bytes: Uint8Array, at: number, length: number): Uint8Arr
 function isUnfinished(bytes: Uint8Array, at: number, base: number): boolean {
   const length = viewOfBytes(bytes).getUint16(at + LENGTH_AT, true);
   // A damaged length can also point past the end of the file.
-  for (let bit = 0; bit < LENGTH_BITS; bit++)
+  for (let bit = 0; bit < LENGTH_BITS; bit++) {
     if (checkedPayload(bytes, at, length ^ (1 << bit)) !== undefined) return false;
+  }
   const end = at + HEADER_BYTES + length;
   if (end > bytes.length) return true;
-  for (let from = at; from < end; ) {
+  for (let from = at; from < end;) {
     const next = from + SECTOR_BYTES - ((base + from) % SECTOR_BYTES);
     if (bytes.subarray(from, next).every((byte) => byte === 0)) return true;
     from = next;

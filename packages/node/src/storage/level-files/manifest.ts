@@ -6,7 +6,11 @@ import { corruptFile, FieldReader } from "./encoding.ts";
 import { readLog } from "./log.ts";
 import { firstIndex } from "./search.ts";
 
-const [COMPARATOR, LOG_NUMBER, COMPACTION_POINTER, REMOVED_TABLE, ADDED_TABLE] = [1, 2, 5, 6, 7];
+const COMPARATOR = 1;
+const LOG_NUMBER = 2;
+const COMPACTION_POINTER = 5;
+const REMOVED_TABLE = 6;
+const ADDED_TABLE = 7;
 const FILE_NUMBER_DIGITS = 6;
 /** The manifest grows for as long as the database stays open, so it is read in parts. */
 const READ_BYTES = 256 * 1_024;
@@ -54,8 +58,9 @@ export class Manifest {
   constructor(directory: string) {
     const current = join(directory, "CURRENT");
     const name = /^(MANIFEST-\d+)\n$/.exec(readFileSync(current, "latin1"))?.[1];
-    if (name === undefined || statSync(join(directory, name), { throwIfNoEntry: false }) === undefined)
+    if (name === undefined || statSync(join(directory, name), { throwIfNoEntry: false }) === undefined) {
       throw corruptFile(current, "the file does not name a manifest");
+    }
     this.directory = directory;
     this.path = join(directory, name);
   }
@@ -69,7 +74,7 @@ export class Manifest {
   /** Reads the changes since the last call. */
   update(listener?: TableListener): void {
     const { size } = statSync(this.path);
-    for (let [upTo, length] = [this.end, READ_BYTES]; upTo < size; ) {
+    for (let [upTo, length] = [this.end, READ_BYTES]; upTo < size;) {
       upTo = Math.min(size, this.end + length);
       const { records, end } = readLog(this.readUpTo(upTo), this.path, this.end);
       for (const record of records) this.apply(new FieldReader(record, this.path), listener);

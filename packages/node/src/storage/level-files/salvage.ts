@@ -15,9 +15,11 @@ export function* salvageFiles(directory: string): Iterable<readonly EntryVersion
   const names = readdirSync(directory);
   for (const name of withProgress("Salvaging database files", names, names.length)) {
     const path = join(directory, name);
-    if (/^\d+\.ldb$/.test(name)) yield tableVersions(path);
-    else if (/^\d+\.log$/.test(name))
+    if (/^\d+\.ldb$/.test(name)) {
+      yield tableVersions(path);
+    } else if (/^\d+\.log$/.test(name)) {
       yield intactRecords(readFileSync(path)).flatMap((it) => batchVersions(new FieldReader(it, path)));
+    }
   }
 }
 

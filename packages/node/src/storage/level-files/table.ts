@@ -72,7 +72,8 @@ export class TableIndex {
     const footer = this.read(fd, table.size - FOOTER_BYTES, FOOTER_BYTES);
     if (bytesToHex(footer.subarray(-MAGIC_BYTES)) !== MAGIC) throw corruptFile(table.path, "invalid footer");
     const handles = new FieldReader(footer, table.path);
-    const [metaIndex, index] = [readHandle(handles), readHandle(handles)];
+    const metaIndex = readHandle(handles);
+    const index = readHandle(handles);
     const filters = this.readEntries(fd, metaIndex).map((it) =>
       readHandle(new FieldReader(it.value, table.path)),
     );
@@ -85,8 +86,9 @@ export class TableIndex {
 
   /** Much faster than the constructor's check, because `zlib.crc32` is native code. */
   checkMetadata(fd: number): void {
-    if (this.checksumMetadata(fd) !== this.metadataChecksum)
+    if (this.checksumMetadata(fd) !== this.metadataChecksum) {
       throw corruptFile(this.table.path, "checksum mismatch in the index or the filter");
+    }
   }
 
   checkBlock(fd: number, block: number): void {
@@ -144,9 +146,11 @@ export class TableIndex {
     const restarts = wordFromEnd(block, 1);
     const fields = new FieldReader(block.subarray(0, -OFFSET_BYTES * (restarts + 1)), this.table.path);
     const entries: StoredEntry[] = [];
-    for (let key: Uint8Array = new Uint8Array(); !fields.isDone; ) {
+    for (let key: Uint8Array = new Uint8Array(); !fields.isDone;) {
       // Each key omits the prefix that it shares with the previous one.
-      const [shared, unshared, valueLength] = [fields.varint(), fields.varint(), fields.varint()];
+      const shared = fields.varint();
+      const unshared = fields.varint();
+      const valueLength = fields.varint();
       key =
         shared === 0 ? fields.take(unshared) : concatBytes(key.subarray(0, shared), fields.take(unshared));
       entries.push({ key, value: fields.take(valueLength) });
@@ -156,8 +160,9 @@ export class TableIndex {
 
   private readBlock(fd: number, { offset, size }: BlockHandle): Uint8Array {
     const stored = this.read(fd, offset, size + TRAILER_BYTES);
-    if (maskedCrc32c(stored.subarray(0, size + 1)) !== viewOfBytes(stored).getUint32(size + 1, true))
+    if (maskedCrc32c(stored.subarray(0, size + 1)) !== viewOfBytes(stored).getUint32(size + 1, true)) {
       throw corruptFile(this.table.path, `checksum mismatch in the block at byte ${offset}`);
+    }
     return stored;
   }
 

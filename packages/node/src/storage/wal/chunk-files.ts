@@ -62,7 +62,7 @@ export class ChunkFiles {
     for (const number of walFileNumbers(this.disk.list(this.directory), "chunks")) {
       const file = this.addFile(number);
       const bytes = readWholeFile(this.disk, this.pathOf(number));
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const payload = readFrame(bytes, at, number);
         if (payload === undefined) throw corruptionAt(this.pathOf(number), at, "checksum mismatch");
         const key = bytesToKey(payload.subarray(0, DIGEST_BYTES));
@@ -115,8 +115,9 @@ export class ChunkFiles {
   write(): Promise<void> {
     const files = this.unwritten.splice(0);
     this.writing = this.writing.then(async () => {
-      for (const { number, chunks } of files)
+      for (const { number, chunks } of files) {
         await createFile(this.disk, this.pathOf(number), encodeChunks(this.buffer, chunks, number));
+      }
     });
     return this.writing;
   }

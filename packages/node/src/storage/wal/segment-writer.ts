@@ -61,8 +61,9 @@ export class SegmentWriter {
   static async open(options: SegmentOptions, recovery: RecoveryResult): Promise<SegmentWriter> {
     const { disk, path } = options;
     const { head, tail } = recovery;
-    if (tail.number > head.segment)
+    if (tail.number > head.segment) {
       await changeFile(disk, walFilePath(path, "segment", tail.number - 1), () => undefined);
+    }
     await changeFile(disk, tail.file, (file) => file.write(new Uint8Array(tail.tornBytes), tail.end));
     // Otherwise a power loss could keep the next segment and lose the first one.
     await disk.syncDirectory(path);

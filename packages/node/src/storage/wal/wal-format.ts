@@ -99,9 +99,16 @@ export interface CommitHeader {
 }
 
 /** The offsets of the header's fields. Items follow the header: a kind byte, a length and the bytes. */
-const [POSITION_AT, HEAD_POSITION_AT, HEAD_SEGMENT_AT, LENGTH_AT, ENDS_AT, ITEMS_AT] = [0, 8, 16, 20, 24, 25];
+const POSITION_AT = 0;
+const HEAD_POSITION_AT = 8;
+const HEAD_SEGMENT_AT = 16;
+const LENGTH_AT = 20;
+const ENDS_AT = 24;
+const ITEMS_AT = 25;
 const ITEM_HEADER_BYTES = 5;
-export const [RECORD_ITEM, BODY_ITEM, CHUNK_ITEM] = [1, 2, 3];
+export const RECORD_ITEM = 1;
+export const BODY_ITEM = 2;
+export const CHUNK_ITEM = 3;
 
 export interface Commit extends CommitHeader {
   readonly records: readonly Uint8Array[];
@@ -114,7 +121,7 @@ export interface Commit extends CommitHeader {
 export function decodeCommit(data: Uint8Array): Commit {
   const view = new DataView(data.buffer, data.byteOffset, data.length);
   const [records, bodies, chunks]: [Uint8Array[], Uint8Array[], Uint8Array[]] = [[], [], []];
-  for (let at = ITEMS_AT, length = view.getUint32(LENGTH_AT); at < length; ) {
+  for (let at = ITEMS_AT, length = view.getUint32(LENGTH_AT); at < length;) {
     const end = at + ITEM_HEADER_BYTES + readUint32(data, at + 1);
     const items = data[at] === RECORD_ITEM ? records : data[at] === BODY_ITEM ? bodies : chunks;
     items.push(data.subarray(at + ITEM_HEADER_BYTES, end));
@@ -175,7 +182,8 @@ export class CommitBuffer {
     const sectors = size > REUSED_BYTES ? new Uint8Array(size) : this.reusedSectors.subarray(0, size);
     sectors.fill(0, size - SECTOR_BYTES);
     for (let i = 0; i < sectorCount; i++) {
-      const [from, payloadAt] = [i * SECTOR_DATA_BYTES, i * SECTOR_BYTES + FRAME_HEADER_BYTES];
+      const from = i * SECTOR_DATA_BYTES;
+      const payloadAt = i * SECTOR_BYTES + FRAME_HEADER_BYTES;
       writeUint32(sectors, payloadAt, first);
       writeUint32(sectors, payloadAt + 4, sectorCount);
       const part = data.subarray(from, Math.min(length, from + SECTOR_DATA_BYTES));

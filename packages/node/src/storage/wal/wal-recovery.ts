@@ -36,8 +36,9 @@ export const FIRST_SEGMENT = 1;
 export function isWalMissing(disk: Disk, path: string): boolean {
   const names = disk.list(path);
   if (walFileNumbers(names, "segment").length > 0) return false;
-  if (walFileNumbers(names, "chunks").length > 0)
+  if (walFileNumbers(names, "chunks").length > 0) {
     throw new NodeError("WAL_CORRUPT", { at: path, detail: "all segments are missing" });
+  }
   if (names.every((it) => it === "new.segment")) return true;
   throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
 }
@@ -62,8 +63,9 @@ export class WalRecovery {
     const { head, last } = this.findEnd();
     for (let number = head.segment; number < last.number; number++) {
       const segment = this.segment(number);
-      if (!isFinished(segment))
+      if (!isFinished(segment)) {
         throw corruptionAt(segment.file, segment.end, "the segment is incomplete, but later commits exist");
+      }
       this.collect(segment, head);
     }
     this.collect(last, head);
@@ -83,8 +85,9 @@ export class WalRecovery {
       else later.push(segment);
     }
     const last = isFinished(found) ? (later.pop() ?? this.segment(found.number + 1)) : found;
-    if (later.some((it) => it.tornBytes > 0))
+    if (later.some((it) => it.tornBytes > 0)) {
       throw corruptionAt(last.file, last.end, "the segment is incomplete, but a later one has data");
+    }
     return { head: found.commits.at(-1)?.head ?? { segment: FIRST_SEGMENT, position: 0 }, last };
   }
 
@@ -107,8 +110,9 @@ export class WalRecovery {
       for (const record of records.slice(Math.max(0, head.position - position))) this.records.push(record);
       // A copy, so that one pending body does not keep its whole commit in memory.
       for (const body of bodies) this.bodies.set(bytesToKey(this.chain.hasher.sha256(body)), body.slice());
-      for (const it of chunks)
+      for (const it of chunks) {
         this.inlineChunks.set(bytesToKey(it.subarray(0, DIGEST_BYTES)), it.slice(DIGEST_BYTES));
+      }
     }
   }
 

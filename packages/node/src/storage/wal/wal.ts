@@ -116,8 +116,9 @@ export class Wal implements WalPort {
       }
       const recovery = new WalRecovery(disk, path, chain).read();
       const { file, end: offset, tornBytes: bytes } = recovery.tail;
-      if (bytes > 0)
+      if (bytes > 0) {
         options.log?.warn("discarding an incomplete, unacknowledged WAL write", { file, offset, bytes });
+      }
       return new Wal(await SegmentWriter.open(files, recovery), recovery, options);
     } catch (error) {
       throw toWalError(path, error);
@@ -139,8 +140,9 @@ export class Wal implements WalPort {
       const { records, chunks } = this.codec.encode(record);
       for (const bytes of records) this.addRecord(bytes);
       this.nextPosition = position + records.length;
-      for (const it of this.chunks.add(chunks, position, this.inlineChunkBytesMax))
+      for (const it of this.chunks.add(chunks, position, this.inlineChunkBytesMax)) {
         this.open.add(CHUNK_ITEM, concatBytes(it.digest, it.bytes()));
+      }
       this.hasOpenCheckpoint = true;
     } else this.codec.withEncodedEntry(record, this.addRecord);
     this.schedule();
@@ -154,8 +156,9 @@ export class Wal implements WalPort {
   }
 
   storeChunks(newestFirst: Iterable<WalChunk>): void {
-    if (this.isWritable() && this.chunks.addEarly(newestFirst, this.nextPosition))
+    if (this.isWritable() && this.chunks.addEarly(newestFirst, this.nextPosition)) {
       this.runInBackground(() => this.chunks.write());
+    }
   }
 
   whenDurable(run: () => void): void {
@@ -271,8 +274,9 @@ export class Wal implements WalPort {
     const { disk, path, head } = this;
     const chunkFiles = this.chunks.takeObsolete(head.position);
     this.runInBackground(async () => {
-      for (const number of walFileNumbers(disk.list(path), "segment"))
+      for (const number of walFileNumbers(disk.list(path), "segment")) {
         if (number < head.segment) await disk.remove(walFilePath(path, "segment", number));
+      }
       for (const file of chunkFiles) await disk.remove(file);
     });
   }

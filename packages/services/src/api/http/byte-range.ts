@@ -9,10 +9,12 @@ const ONE_RANGE = /^bytes=(\d{0,15})-(\d{0,15})$/i;
  */
 export function parseRange(header: string | undefined, size: number): ByteRange | undefined {
   const [, first = "", last = ""] = ONE_RANGE.exec(header ?? "") ?? [];
-  if ((first === "" && last === "") || (first !== "" && last !== "" && Number(last) < Number(first)))
+  if ((first === "" && last === "") || (first !== "" && last !== "" && Number(last) < Number(first))) {
     return undefined;
+  }
   const start = first === "" ? Math.max(0, size - Number(last)) : Number(first);
-  if (start >= size)
+  if (start >= size) {
     throw new Problem("RANGE_INVALID", `The file has ${size} bytes.`, { "content-range": `bytes */${size}` });
+  }
   return { start, end: first === "" || last === "" ? size : Math.min(size, Number(last) + 1) };
 }

@@ -17,8 +17,9 @@ export class DownloadSlots {
     const { byGroup, limits } = this;
     const addresses = byGroup.get(group) ?? [];
     byGroup.set(group, addresses);
-    if (addresses.filter((it) => it === address).length >= limits.downloadsPerClient)
+    if (addresses.filter((it) => it === address).length >= limits.downloadsPerClient) {
       throw new Problem("TOO_MANY_REQUESTS", "This address has too many downloads in progress.", RETRY_AFTER);
+    }
     if (addresses.length >= limits.downloads) throw busy("The node has too many downloads in progress.");
     addresses.push(address);
     return () => void addresses.splice(addresses.indexOf(address), 1);

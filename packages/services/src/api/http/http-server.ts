@@ -187,8 +187,9 @@ export class HttpServer {
     const isForwarded = claimsForwarding && this.isProxy(remote);
     // N-140: X-Forwarded-Host is ignored, because many proxies pass on the client's own value.
     const host = hostNameOf(headers.host ?? "");
-    if (!this.hosts.includes(host, isForwarded ? undefined : socket.localAddress))
+    if (!this.hosts.includes(host, isForwarded ? undefined : socket.localAddress)) {
       throw new Problem("HOST_NOT_ALLOWED", `"${host}" is not listed in api.hosts.`);
+    }
     // N-142: `request.ip` follows X-Forwarded-For through trusted proxies only.
     const forwarded = isForwarded ? request.ip : undefined;
     const source = sourceOf(forwarded === undefined || isIP(forwarded) === 0 ? remote : forwarded);
@@ -220,8 +221,9 @@ function problemOf(error: unknown): Problem | undefined {
   if (error instanceof Problem || error instanceof SubmitRejection) return error;
   if (isDamage(error)) return new Problem("DATA_DAMAGED");
   if (error instanceof errorCodes.FST_ERR_CTP_BODY_TOO_LARGE) return new Problem("BODY_TOO_LARGE");
-  if (error instanceof errorCodes.FST_ERR_CTP_INVALID_MEDIA_TYPE)
+  if (error instanceof errorCodes.FST_ERR_CTP_INVALID_MEDIA_TYPE) {
     return new Problem("UNSUPPORTED_MEDIA_TYPE");
+  }
   // Fastify marks the client's other faults, such as an invalid URL or an aborted body, with status 400.
   const isMalformed = error instanceof Error && "statusCode" in error && error.statusCode === 400;
   return isMalformed ? new Problem("REQUEST_MALFORMED", error.message) : undefined;

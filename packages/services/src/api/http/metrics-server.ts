@@ -44,8 +44,9 @@ function whyNotReady(status: NodeStatus): string | undefined {
   if (halted !== undefined) return `halted: ${halted}`;
   if (liveness.isClockWrong) return `wrong clock: ${clockFault}`;
   if (status.isReplaying) return "recovering from a crash";
-  if (finalHeight + LAG_MAX < (networkHeight ?? 0))
+  if (finalHeight + LAG_MAX < (networkHeight ?? 0)) {
     return `behind: height ${finalHeight} of ${networkHeight}`;
+  }
   if (isValidator && validators > UNANIMOUS_VALIDATORS_MAX && peers === 0) return "no validator is connected";
   if (networkHeight !== undefined || liveness.isWaitingForChain) return undefined;
   return isValidator ? "too few validators have reported their height" : NO_RECENT_BLOCK;
@@ -93,7 +94,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
     return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
   });
   serve("/health", async () => health((await link.view()).status));
-  for (const [path, success, whyNot] of PROBES)
+  for (const [path, success, whyNot] of PROBES) {
     serve(path, async () => {
       const { status } = await link.view();
       const reason = whyNot(status);
@@ -102,6 +103,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
         reason === undefined ? success : [reason, ...describeAbsences(status.liveness)].join("\n"),
       );
     });
+  }
   await server.listen(options.listen);
   return server;
 }

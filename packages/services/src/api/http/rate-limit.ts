@@ -26,10 +26,11 @@ export class TransactionRateLimiter {
       counter = { windowEnd: now + WINDOW_MS, used: 0 };
       counters.set(address, counter);
     }
-    if (counter.used >= (perSecond * WINDOW_MS) / 1_000)
+    if (counter.used >= (perSecond * WINDOW_MS) / 1_000) {
       throw new Problem("RATE_LIMITED", `An address may submit ${perSecond} transactions per second.`, {
         "retry-after": `${Math.ceil((counter.windowEnd - now) / 1_000)}`,
       });
+    }
     counter.used += count;
   }
 }

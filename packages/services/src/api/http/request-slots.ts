@@ -27,10 +27,12 @@ export class RequestSlots {
     if (used.requests >= requestsMax) throw new Problem("TOO_MANY_REQUESTS", "", RETRY_AFTER);
     // Small bodies need no reservation, so clients that hold the whole budget cannot block ordinary transactions.
     const bytes = bodyBytes > limits.smallBodyBytes ? bodyBytes : 0;
-    if (used.bytes + bytes > limits.bodyBytesPerClient)
+    if (used.bytes + bytes > limits.bodyBytesPerClient) {
       throw busy("This address is sending too many large request bodies at once.");
-    if (total.bytes + bytes > limits.bodyBytes)
+    }
+    if (total.bytes + bytes > limits.bodyBytes) {
       throw busy("The node is receiving too many large request bodies at once.");
+    }
     this.requests += 1;
     used.requests += 1;
     used.bytes += bytes;

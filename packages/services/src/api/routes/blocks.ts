@@ -48,8 +48,9 @@ function agreementOf(
   finality: FinalityCertificate | undefined,
 ): Pick<BlockResponse, "signers" | "view" | "leader"> {
   const outcome = finality && chain.outcome(finality.height);
-  if (finality === undefined || outcome === undefined)
+  if (finality === undefined || outcome === undefined) {
     return { signers: undefined, view: undefined, leader: undefined };
+  }
   const { election } = rulesAt(RULES, outcome.nextSettings.version);
   const committee = new Committee(outcome.epoch, outcome.validators, election);
   const named = (index: ValidatorIndex) => namedValidatorOf(chain.view, committee.keyOf(index));
@@ -77,8 +78,9 @@ export const BLOCK_ROUTES: readonly Route[] = [
   route(getBlock, async (service, { path: { height }, query }) => {
     const block = service.chain.block(height);
     const summary = summaryOf(service, height, block);
-    if (summary === undefined)
+    if (summary === undefined) {
       throw new Problem(height < service.chain.first ? "BLOCK_PRUNED" : "HEIGHT_NOT_FOUND", `${height}`);
+    }
     const end = query.from + query.limit;
     const transactions = block?.transactions.slice(query.from, end) ?? [];
     const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;

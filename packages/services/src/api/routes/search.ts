@@ -22,8 +22,9 @@ export const SEARCH_ROUTES: readonly Route[] = [
   route(listHistory, async (service, { path, query: { after, limit }, viewer }) => {
     const entity = indexedEntities().get(path.id.slice(0, path.id.lastIndexOf("1")));
     const id = entity && idFromText(entity.idKind, path.id);
-    if (entity === undefined || id === undefined || isRejection(id))
+    if (entity === undefined || id === undefined || isRejection(id)) {
       throw new Problem("PARAMETER_INVALID", "`id` must be the full id of a record.");
+    }
     const cursors = encryptedCursors(service, eventPosition);
     const query = { entity, id, after: cursors.read(after), limit };
     const { items, next } = await readHistory(await currentIndex(service), service.chain, viewer, query);

@@ -39,8 +39,9 @@ function inDomain(domain: string | undefined, routes: readonly Route[] = []): re
     ...it,
     domain,
     run(service, call) {
-      if (disabledOn(service).includes(domain))
+      if (disabledOn(service).includes(domain)) {
         throw new Problem("ROUTE_DISABLED", `The domain ${domain} is not enabled on this network.`);
+      }
       return it.run(service, call);
     },
   }));

@@ -39,8 +39,9 @@ function* programmeEntries(
   );
   const otherwise = "The application lapses.";
   if (usable.length === 0 && holds("auditor")) yield entry("programme.audit", lapsesAt, otherwise);
-  if (holds("certifier") && usable.some((it) => isIndependent(ctx, holder, it.auditor, now)))
+  if (holds("certifier") && usable.some((it) => isIndependent(ctx, holder, it.auditor, now))) {
     yield entry("programme.certify", lapsesAt, otherwise);
+  }
 }
 
 /** The newest audits of one programme that the inbox examines. */

@@ -27,14 +27,17 @@ function* closureEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): I
 
   const byDefault = "The pool is paid out by any claimed balances, or else by net deposits.";
   const mayRule = ctx.now > closure.agreeBy;
-  if (isMember && !agreesWithAll(ctx, channel, id))
+  if (isMember && !agreesWithAll(ctx, channel, id)) {
     yield mayRule
       ? entry("channel.settle", closure.ruleBy, byDefault)
       : entry("channel.settle", closure.agreeBy, "The arbiter can divide the pool.");
-  if (isMember && acceptsClaims(channel) && needsClaim(ctx, channel, id))
+  }
+  if (isMember && acceptsClaims(channel) && needsClaim(ctx, channel, id)) {
     yield entry("channel.claim", closure.ruleBy, "You may be paid less than your balance.");
-  if (mayRule && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts))
+  }
+  if (mayRule && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts)) {
     yield entry("channel.rule", closure.ruleBy, byDefault);
+  }
 }
 
 /** For the channel's own chain. */
@@ -66,8 +69,9 @@ function* runningEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): I
 function* overdueEntries(ctx: InboxContext, channel: Id<"chan">, account: Id<"acct">): Iterable<InboxEntry> {
   const own =
     ctx.get(channelOutboxes, channel)?.pending.filter((it) => equalBytes(it.account, account)) ?? [];
-  if (own.some(({ seq }) => ctx.now > ctx.require(sentTransfers, { channel, seq }).deadline))
+  if (own.some(({ seq }) => ctx.now > ctx.require(sentTransfers, { channel, seq }).deadline)) {
     yield entry("channel.refund", undefined, "Money that has not arrived is not refunded.");
+  }
 }
 
 /** H-17: each member should claim, because another's claim may be of an earlier state that suits it. */

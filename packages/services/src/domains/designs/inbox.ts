@@ -15,8 +15,9 @@ import { drawEntries } from "../governance/arbiter-draws.ts";
 
 function* designEntries(ctx: InboxContext, { head }: Design, id: Id<"dsgn">): Iterable<InboxEntry> {
   const offer = ctx.get(designOffers, id);
-  if (isMe(ctx, offer?.to))
+  if (isMe(ctx, offer?.to)) {
     yield about("vers", head, entry("design.accept", offer?.until, "The offer expires."));
+  }
 }
 
 function* contestEntries(ctx: InboxContext, id: Id<"vers">): Iterable<InboxEntry> {
@@ -34,12 +35,13 @@ function* contestEntries(ctx: InboxContext, id: Id<"vers">): Iterable<InboxEntry
   } else if (isMe(ctx, arbiter)) {
     const next = contest.isReassigned ? "ends" : "passes to another arbiter, if there is one";
     yield entry("contest.resolve", until, `Without a decision, the contest ${next}.`);
-  } else if (isMe(ctx, owner))
+  } else if (isMe(ctx, owner)) {
     yield entry(
       "contest.answer",
       undefined,
       "The arbiter decides without your evidence, and may not be able to read your file.",
     );
+  }
 }
 
 export const DESIGN_INBOX: readonly InboxSource[] = [

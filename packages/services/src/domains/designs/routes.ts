@@ -35,8 +35,9 @@ export const DESIGN_ROUTES: readonly Route[] = [
   }),
   route(getDesignOffer, ({ chain: { view } }, { path: { id }, viewer }) => {
     const record = view.get(designOffers, id);
-    if (record === undefined || !viewer.canSeeEntry(designOffers, id, record))
+    if (record === undefined || !viewer.canSeeEntry(designOffers, id, record)) {
       throw new Problem("RECORD_NOT_FOUND");
+    }
     return { id, record };
   }),
 ];

@@ -75,8 +75,9 @@ async function ranksOf(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
     licence && labelTerm("licence", licence),
     format && labelTerm("format", format),
   ].filter((it) => it !== undefined);
-  if (words.length + labels.length > TERMS_MAX)
+  if (words.length + labels.length > TERMS_MAX) {
     throw new Problem("PARAMETER_INVALID", `A search can have at most ${TERMS_MAX} words and filters.`);
+  }
   // A search by price tests each term against each design, so it does not complete a whole word.
   const spellings = (await spellingsOf(sql, words)).map((it, at) =>
     orderOf(query).byPrice && it[0] === words[at] ? it.slice(0, 1) : it,
@@ -120,16 +121,19 @@ function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | unde
   const hasText = rank.terms.length > 0;
   const number = hasText ? "design_terms.rowid" : "d.number";
   const conditions: Condition[] = [...rank.conditions, ...priceFilters(query)];
-  if (hasText)
+  if (hasText) {
     conditions.push(["d.number = design_terms.rowid"], hasTerms(sql.dialect, rank.terms, rank.unless));
-  else conditions.push(["d.is_available = 1"]);
+  } else {
+    conditions.push(["d.is_available = 1"]);
+  }
   const columns = byPrice ? ["d.currency", "d.price", "d.number"] : [number];
-  if (after !== undefined)
+  if (after !== undefined) {
     conditions.push(
       byPrice
         ? [`(${columns.join(", ")}) ${comparison} (?, ?, ?)`, after.currency, after.price, after.number]
         : [`${number} < ?`, after.number],
     );
+  }
   const [where, ...parameters] = allOf(conditions);
   // CROSS JOIN makes SQLite start from the terms.
   return sql.query(
@@ -219,8 +223,9 @@ async function findMatches(sql: Sql, query: DesignQuery, after: Cursor | undefin
     const wanted = query.limit + 1 - found.length;
     if (at < (after?.rank ?? 0) || wanted === 0) continue;
     // A search by price has only one rank.
-    if (orderOf(query).byPrice && (await hasManyMatches(sql, rank)))
+    if (orderOf(query).byPrice && (await hasManyMatches(sql, rank))) {
       return await scanByPrice(sql, query, rank, after);
+    }
     const rows = await readRank(sql, query, rank, at === after?.rank ? after : undefined, wanted);
     found.push(...rows.map((it) => cursorOf(at, it)));
   }
@@ -228,8 +233,9 @@ async function findMatches(sql: Sql, query: DesignQuery, after: Cursor | undefin
 }
 
 export async function findDesigns(sql: Sql, query: DesignQuery): Promise<Page<FoundDesign>> {
-  if (query.maxPrice !== undefined && query.currency === undefined)
+  if (query.maxPrice !== undefined && query.currency === undefined) {
     throw new Problem("PARAMETER_INVALID", "maxPrice needs a currency.");
+  }
   const { found, end } = await findMatches(sql, query, parseCursor(query.after));
   const numbers = found.slice(0, query.limit).map((it) => it.number);
   const rows = new Map((await queryEach(sql, DETAILS, numbers)).map((it) => [numberIn(it, "number"), it]));

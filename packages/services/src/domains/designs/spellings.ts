@@ -24,7 +24,9 @@ export async function spellingsOf(
   };
   const spellings: (readonly string[])[] = [];
   for (const word of words) {
-    const [[initial = ""], withTypo, completions] = [word, typoPattern(word), await find(word)];
+    const [initial = ""] = word;
+    const withTypo = typoPattern(word);
+    const completions = await find(word);
     const found =
       completions.length === 0 && withTypo !== undefined ? await find(initial, withTypo) : completions;
     spellings.push(found.length === 0 ? [word] : found);

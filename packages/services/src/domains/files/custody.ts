@@ -13,7 +13,8 @@ const ADD_FILES = "ON CONFLICT (digest) DO UPDATE SET files = custody_counts.fil
 /** Subtract the files before their rows in `file_custody` change, and add them afterwards. */
 export async function adjustCustodyCounts(sql: Sql, files: readonly string[], sign: 1 | -1): Promise<void> {
   for (const row of await queryEach(sql, BY_CUSTODIANS, files)) {
-    const [threshold, custodians] = [numberIn(row, "threshold"), textIn(row, "custodians")];
+    const threshold = numberIn(row, "threshold");
+    const custodians = textIn(row, "custodians");
     // A list of custodians can exceed the size of a key in PostgreSQL.
     const digest = hash("sha256", `${threshold} ${custodians}`);
     const change = { digest, threshold, custodians, files: sign * numberIn(row, "files") };
@@ -27,7 +28,8 @@ export async function countCustody(sql: Sql, state: StateView, without: Id<"acct
   const operators = new Set(remaining.map((it) => accountText(it.participant)));
   const total = { files: 0, atRisk: 0, unreadable: 0 };
   for (const row of await sql.query("SELECT * FROM custody_counts")) {
-    const [threshold, files] = [Number(row["threshold"]), Number(row["files"])];
+    const threshold = Number(row["threshold"]);
+    const files = Number(row["files"]);
     const left = textIn(row, "custodians")
       .split(" ")
       .filter((it) => operators.has(it)).length;

@@ -24,19 +24,23 @@ function* requestEntries(ctx: InboxContext, request: FileRequest, id: Id<"freq">
   const { status, statusAt, challenge, requester, fee, file, isMachineOnly } = request;
   yield* drawEntries(ctx, { kind: "challenge", id });
   const needsGrant = status === "CHALLENGED" && isMachineOnly && isMe(ctx, challenge?.owner);
-  if (needsGrant && challenge?.arbiter !== undefined && !hasFileGrant(ctx, file, challenge.arbiter))
+  if (needsGrant && challenge?.arbiter !== undefined && !hasFileGrant(ctx, file, challenge.arbiter)) {
     yield about(
       "file",
       file,
       entry("file.answer", undefined, "The arbiter can rule against you without reading it."),
     );
-  if (status === "CHALLENGED" && isMe(ctx, challenge?.arbiter))
+  }
+  if (status === "CHALLENGED" && isMe(ctx, challenge?.arbiter)) {
     yield entry("file.rule", statusAt, "The challenge is dismissed.");
-  if (status === "PENDING" && fee !== undefined && isMe(ctx, requester))
+  }
+  if (status === "PENDING" && fee !== undefined && isMe(ctx, requester)) {
     yield about("file", file, entry("file.check", statusAt, "The owner receives your access fee."));
+  }
   const awaited = awaitsRelease(ctx, request, ctx.now) ? ctx.get(files, file) : undefined;
-  if (awaited !== undefined && isMe(ctx, fileOwner(ctx, awaited)))
+  if (awaited !== undefined && isMe(ctx, fileOwner(ctx, awaited))) {
     yield entry("file.release", statusAt, "The request ends, and any access fee is refunded.");
+  }
 }
 
 /**
@@ -56,12 +60,13 @@ function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iter
   const own = ctx.get(participants, ctx.acting)?.key;
   const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
   if (file.isDirect) {
-    if (!hasCopy)
+    if (!hasCopy) {
       yield entry(
         "file.rekey",
         undefined,
         "Only your previous key opens this file. If you lose that key, the file is lost.",
       );
+    }
   } else if (left < safeShareCount(threshold, operators.length)) {
     const risk =
       left < threshold
@@ -69,12 +74,13 @@ function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iter
         : "Readers lose access if more of them fail or leave";
     const otherwise = `Validators that hold a share under their current key: ${left}. Needed: ${threshold}. ${risk}.`;
     yield entry("file.rekey", undefined, otherwise);
-  } else if (!hasCopy)
+  } else if (!hasCopy) {
     yield entry(
       "file.rekey",
       undefined,
       "Your current key has no copy of the file's key, so you depend on the custodians. If an earlier key has leaked, encrypt the file again instead.",
     );
+  }
 }
 
 /** The parties that must answer another participant's request or challenge. */

@@ -42,8 +42,9 @@ export const FILE_ROUTES: readonly Route[] = [
   route(uploadChunk, async (service, { path: { id }, query: { offset, ...signed }, body: bytes }) => {
     const file = await authorizeUpload(service, { file: id, offset, bytes }, signed);
     rejectBlocked(service, file);
-    if (offset + bytes.length > file.size)
+    if (offset + bytes.length > file.size) {
       throw new Problem("BODY_TOO_LARGE", `The file's record has a size of ${file.size} bytes.`);
+    }
     return await receive(service, file, offset, bytes);
   }),
   rawRoute(getFileContent, async (service, { path: { id }, viewer, client }) => {
@@ -64,8 +65,9 @@ export const FILE_ROUTES: readonly Route[] = [
   ),
   route(listShares, async ({ chain: { view }, shares }, { path: { id, custodian }, viewer }) => {
     const request = view.get(fileRequests, id);
-    if (request === undefined || !viewer.canSeeEntry(fileRequests, id, request))
+    if (request === undefined || !viewer.canSeeEntry(fileRequests, id, request)) {
       throw new Problem("RECORD_NOT_FOUND");
+    }
     return { items: await shares.collect(id, custodian) };
   }),
   route(getCustodyOutlook, async (service, { query: { without } }) =>
@@ -83,8 +85,9 @@ function readableFile({ chain }: Service, viewer: Viewer, id: Id<"file">): Store
     record?.plainDigest === undefined
       ? (viewer.isSignedIn && !viewer.isSuspended()) || viewer.isPartyTo(files, id, record)
       : viewer.canSeeEntry(fileCustody, id, undefined);
-  if (record?.status === "LIVE" && (isPublished || isCatalogueFile(record) || mayRead()))
+  if (record?.status === "LIVE" && (isPublished || isCatalogueFile(record) || mayRead())) {
     return { id, digest: record.digest, size: record.size };
+  }
   throw isPublished ? new Problem("RECORD_NOT_FOUND") : viewer.notFound();
 }
 
@@ -112,14 +115,17 @@ async function authorizeUpload(
     });
   const message = uploadChunkDigest(salts, chunk);
   const isSigned = nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });
-  if (!isSigned || record?.status !== "LIVE" || ![record.registrant, fileOwner(view, record)].some(actsFor))
+  if (!isSigned || record?.status !== "LIVE" || ![record.registrant, fileOwner(view, record)].some(actsFor)) {
     throw new Problem("UPLOAD_DENIED");
+  }
   // An empty chunk only asks whether the file is stored.
-  if (chunk.bytes.length > 0 && uploadStage(view, record, horizon) !== "open")
+  if (chunk.bytes.length > 0 && uploadStage(view, record, horizon) !== "open") {
     throw new Problem("UPLOAD_EXPIRED");
+  }
   // A record from before the final horizon is final. A newer one is in a block up to the executed height.
-  if (record.registeredAt >= horizon && !(await finality.waitForHeight(chain.height, limits.linkMs)))
+  if (record.registeredAt >= horizon && !(await finality.waitForHeight(chain.height, limits.linkMs))) {
     throw new Problem("FILE_NOT_FINAL", "", RETRY_AFTER);
+  }
   return { id: chunk.file, digest: record.digest, size: record.size };
 }
 

@@ -20,8 +20,9 @@ import { OrderSteps } from "../trade/order-steps.ts";
 function* offerEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
   const { status, dueAt } = ctx.require(invoices, receivable.invoice);
   const { offer } = receivable;
-  if (status === "OPEN" && offer !== undefined && isMe(ctx, offer.to))
+  if (status === "OPEN" && offer !== undefined && isMe(ctx, offer.to)) {
     yield entry("receivable.accept", offer.until < dueAt ? offer.until : dueAt, "The offer expires.");
+  }
 }
 
 function recourseDeadline(state: StateView, { invoice }: Receivable): Nanos | undefined {
@@ -31,8 +32,9 @@ function recourseDeadline(state: StateView, { invoice }: Receivable): Nanos | un
 function* recourseEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
   const recourseUntil = recourseDeadline(ctx, receivable);
   const { claimant, seller } = firstClaim(receivable);
-  if (recourseUntil !== undefined && seller !== undefined && isMe(ctx, claimant))
+  if (recourseUntil !== undefined && seller !== undefined && isMe(ctx, claimant)) {
     yield entry("receivable.claim", recourseUntil, "Your recourse ends, and only the debtor owes you.");
+  }
 }
 
 function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEntry> {
@@ -40,19 +42,23 @@ function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEnt
   if (!isMe(ctx, financier)) return;
   if (status === "REQUESTED") yield entry("advance.fund", undefined, "The request ends with the order.");
   if (status !== "FUNDED") return;
-  const [order, proposal] = [ctx.require(orders, id), ctx.get(orderProposals, id)];
+  const order = ctx.require(orders, id);
+  const proposal = ctx.get(orderProposals, id);
   const next = new OrderSteps(ctx, id, order);
-  if (next.pending !== undefined && next.pending.division.earned < advance.repayment)
+  if (next.pending !== undefined && next.pending.division.earned < advance.repayment) {
     yield about("ordr", id, next.announce("order.reviewOutcome"));
-  if (next.can("giveEvidence") && order.ruling === undefined)
+  }
+  if (next.can("giveEvidence") && order.ruling === undefined) {
     yield about("ordr", id, next.entry("order.giveEvidence"));
+  }
   if (proposal === undefined || order.proposal?.hasConsent === true) return;
-  if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now)))
+  if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now))) {
     yield entry(
       "advance.consent",
       order.until,
       "The proposal lapses, or earlier if the order's status changes.",
     );
+  }
 }
 
 export const FINANCE_INBOX: readonly InboxSource[] = [

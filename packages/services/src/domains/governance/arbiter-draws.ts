@@ -4,6 +4,7 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/i
 
 export function* drawEntries(ctx: InboxContext, key: ArbitrationCase): Iterable<InboxEntry> {
   const draw = ctx.get(arbiterDraws, key);
-  if (draw?.candidate !== undefined && !draw.isRejected && isMe(ctx, draw.respondent))
+  if (draw?.candidate !== undefined && !draw.isRejected && isMe(ctx, draw.respondent)) {
     yield entry("arbiter.reject", draw.until, "The drawn arbiter is appointed.");
+  }
 }

@@ -17,10 +17,13 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
   if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
     const kind = isLimitRequest(action, proposal.proposer) ? "proposal.limitRequest" : "proposal.vote";
     if (votes.some((it) => isMe(ctx, it.participant))) return;
-    if (status === "OPEN") yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
+    if (status === "OPEN") {
+      yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
+    }
     // G-1: otherwise a validator could hide the proposal with an approval, and withdraw that at the last moment.
-    else if (status === "PASSED")
+    else if (status === "PASSED") {
       yield entry(kind, executesAt, "The proposal takes effect only if it still has enough votes.");
+    }
     return;
   }
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
@@ -28,8 +31,9 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
   const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
   if (!actionRuleOf(action).veto || !isMember || hasVoted) return;
   if (status === "OPEN") yield entry("proposal.memberVote", closesAt, "The validators' vote ends.");
-  if (status === "PASSED")
+  if (status === "PASSED") {
     yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");
+  }
 }
 
 function isUndecided({ status }: Proposal): boolean {

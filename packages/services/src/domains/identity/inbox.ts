@@ -30,8 +30,9 @@ function* accountEntries({ recovery, pendingRecoveryKey }: Participant): Iterabl
       ? "The new key replaces yours."
       : "The recovery ends, unless a second registrar has agreed.";
     yield entry("participant.object", recovery.due, otherwise);
-  } else if (pendingRecoveryKey !== undefined)
+  } else if (pendingRecoveryKey !== undefined) {
     yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
+  }
 }
 
 function* delegationEntries(
@@ -55,14 +56,16 @@ function* auditorEntries(ctx: InboxContext, company: Id<"acct">): Iterable<Inbox
 function* approvalEntries(ctx: InboxContext, request: ApprovalRequest): Iterable<InboxEntry> {
   const { company: from, requester: to, status, until } = request;
   const delegation = currentDelegation(ctx, from, to);
-  if (status === "PENDING" && delegation !== undefined && equalBytes(delegation.id, request.delegation))
+  if (status === "PENDING" && delegation !== undefined && equalBytes(delegation.id, request.delegation)) {
     yield entry("approval.decide", until, "The request expires.");
+  }
 }
 
 /** For a registrar. */
 function* applicantEntries(ctx: InboxContext, { status }: Participant, id: Id<"acct">): Iterable<InboxEntry> {
-  if (status === "UNVERIFIED" && isIndependent(ctx, ctx.acting, id, ctx.now))
+  if (status === "UNVERIFIED" && isIndependent(ctx, ctx.acting, id, ctx.now)) {
     yield entry("participant.verify", undefined, "The participant cannot trade.");
+  }
 }
 
 /** The participant, and the companies whose requests it approves. */

@@ -4,14 +4,16 @@ import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice): Iterable<InboxEntry> {
   if (!isMe(ctx, debtor)) return;
-  if (status === "OPEN")
+  if (status === "OPEN") {
     yield entry("invoice.pay", dueAt, "Your balance is debited. If it is too low, you are in default.");
-  if (status === "DEFAULTED")
+  }
+  if (status === "DEFAULTED") {
     yield entry(
       "invoice.pay",
       undefined,
       "You are in default. Interest may accrue, and you cannot take on new debt.",
     );
+  }
 }
 
 export const INVOICE_INBOX: readonly InboxSource[] = [

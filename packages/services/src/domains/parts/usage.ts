@@ -172,7 +172,8 @@ export class UsageReport {
   }
 
   private escrowLines(order: string): Rows<"orders"> {
-    const [{ state, viewer }, id] = [this.request, storedId("ordr", order)];
+    const { state, viewer } = this.request;
+    const id = storedId("ordr", order);
     const record = state.get(orders, id);
     if (record === undefined || !awaitsDelivery(record) || !viewer.canSeeEntry(orders, id, record)) return [];
     const { version, buyer, maker, quantity, dueAt } = record.terms;
@@ -201,7 +202,8 @@ export class UsageReport {
 
   private usesIn(assembly: Id<"vers">): Rows<"usedIn"> {
     const { state, viewer } = this.request;
-    const [bill, record] = [state.get(bills, assembly), state.get(designVersions, assembly)];
+    const bill = state.get(bills, assembly);
+    const record = state.get(designVersions, assembly);
     if (!bill || !record || !viewer.canSeeEntry(bills, assembly, bill)) return [];
     const { label: assemblyLabel, unit: assemblyUnit } = this.describe(assembly);
     const output = {
@@ -212,7 +214,8 @@ export class UsageReport {
       isRetired: record.status === "RETIRED",
     };
     return bill.lines.flatMap((line) => {
-      const [{ min, max, per, isOptional }, listed] = [line, versionsOfLine(line)];
+      const { min, max, per, isOptional } = line;
+      const listed = versionsOfLine(line);
       const part = listed.find((it) => this.parts.has(idToText("vers", it)));
       return part
         ? [{ ...this.describe(part), ...output, min, max, per, isOptional, isSubstitute: part !== listed[0] }]

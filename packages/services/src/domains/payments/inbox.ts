@@ -5,10 +5,12 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/i
 import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterable<InboxEntry> {
-  if (owner.kind === "parties" && isMe(ctx, owner.releaser))
+  if (owner.kind === "parties" && isMe(ctx, owner.releaser)) {
     yield entry("hold.post", until, "The money returns to the payer.");
-  if (owner.kind === "redemption" && owner.lock === undefined && isMe(ctx, owner.issuer))
+  }
+  if (owner.kind === "redemption" && owner.lock === undefined && isMe(ctx, owner.issuer)) {
     yield entry("hold.honour", until, "The money returns to the holder.");
+  }
 }
 
 export const PAYMENT_INBOX: readonly InboxSource[] = [

@@ -42,7 +42,8 @@ function outOfTolerance(
 
 /** A reject counts on the day of production, so that each day's yield is about that day's output. */
 function* unitVerdict(event: EventOf<"job.inspected">, state: StateView): Iterable<Activity> {
-  const [unit, job] = [state.get(units, event.unit), state.get(jobs, event.job)];
+  const unit = state.get(units, event.unit);
+  const job = state.get(jobs, event.job);
   if (unit === undefined || job === undefined) return;
   if (event.verdict === "PASS") return yield { company: job.maker, metric: "passed" };
   const common = { company: job.maker, record: idText("unit", event.unit) };
@@ -52,8 +53,9 @@ function* unitVerdict(event: EventOf<"job.inspected">, state: StateView): Iterab
     note: event.defect ?? outOfTolerance(state, job.version, event.values),
   };
   const origin = unit.batch && state.get(batches, unit.batch)?.origin;
-  if (job.type !== "test" && origin !== "imported")
+  if (job.type !== "test" && origin !== "imported") {
     yield { ...common, metric: "rejected", unit: "pcs", time: unit.madeOn };
+  }
 }
 
 function* batchVerdict(
@@ -63,14 +65,17 @@ function* batchVerdict(
   if (verdict === "PASS") return yield { company: maker, metric: "passed" };
   const common = { company: maker, record: idText("lot", id) };
   yield { ...common, metric: "failed", note: sample && `${sample.defective} of ${sample.size} defective` };
-  const [lot, batch] = [state.get(lots, id), state.get(batches, id)];
-  if (lot !== undefined && batch !== undefined && batch.origin !== "imported")
+  const lot = state.get(lots, id);
+  const batch = state.get(batches, id);
+  if (lot !== undefined && batch !== undefined && batch.origin !== "imported") {
     yield { ...common, metric: "rejected", amount: lot.registered, unit: lot.unit, time: batch.madeOn };
+  }
 }
 
 /** Corrects the day of production. Only a declared batch has a job, and so a scrap count, of its own. */
 function* reversal(event: EventOf<"batch.reversed">, state: StateView): Iterable<Activity> {
-  const [lot, batch] = [state.get(lots, event.batch), state.get(batches, event.batch)];
+  const lot = state.get(lots, event.batch);
+  const batch = state.get(batches, event.batch);
   if (lot === undefined || batch === undefined || batch.origin === "imported") return;
   const common = { company: event.maker, unit: lot.unit, time: batch.madeOn };
   yield { ...common, metric: "made", amount: -event.quantity };
@@ -103,7 +108,8 @@ function inspectionOf(event: Named, state: StateView) {
     return job && { of: job, record: idText("unit", event.unit), results: event.values };
   }
   if (!isEvent(event, "batch.inspected") || event.sample === undefined) return undefined;
-  const [batch, { size, defective, acceptanceNumber }] = [state.get(batches, event.lot), event.sample];
+  const batch = state.get(batches, event.lot);
+  const { size, defective, acceptanceNumber } = event.sample;
   return (
     batch && { of: batch, record: idText("lot", event.lot), results: [size, defective, acceptanceNumber] }
   );

@@ -64,7 +64,8 @@ export function outsideDeliveryOf(state: StateView, company: Id<"acct">, lot: Id
 }
 
 function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: "source" | "target"): Effects {
-  const [kind, other] = [textIn(row, "kind"), textIn(row, side === "source" ? "target" : "source")];
+  const kind = textIn(row, "kind");
+  const other = textIn(row, side === "source" ? "target" : "source");
   const among = (all: Readonly<Record<string, Effects | undefined>> | undefined) => all?.[kind];
   const usual = among(side === "source" ? LEAVING : ARRIVING) ?? {};
   if (other.startsWith("ship1")) {
@@ -83,7 +84,8 @@ async function readFlows(
   key: string,
   entries: readonly string[],
 ) {
-  const [lots, queue] = [new Set(entries), [...entries]];
+  const lots = new Set(entries);
+  const queue = [...entries];
   const flows: Record<"source" | "target", Row[]> = { source: [], target: [] };
   let rowsLeft = FLOW_ROWS_MAX;
   while (queue.length > 0) {
@@ -98,7 +100,8 @@ async function readFlows(
       for (const row of rows) {
         rowsLeft -= numberIn(row, "total");
         flows[side].push(row);
-        const [kind, target] = [textIn(row, "kind"), textIn(row, "target")];
+        const kind = textIn(row, "kind");
+        const target = textIn(row, "target");
         if (lots.has(target)) continue;
         const isOfBatch =
           WITHIN_BATCH.includes(kind) ||

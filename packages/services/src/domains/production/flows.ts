@@ -33,25 +33,26 @@ function sale(goods: string, quantity: number, from: Id<"acct">, to: Id<"acct">)
 
 function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
   if (isEvent(event, "delivery.sent", "delivery.reduced")) {
-    const [lot, goods] = [
-      lotText(event.lot),
-      { company: event.sender, quantity: event.quantity, positions: event.positions },
-    ];
+    const lot = lotText(event.lot);
+    const goods = { company: event.sender, quantity: event.quantity, positions: event.positions };
     if (event.kind === "delivery.sent") return [{ ...goods, kind: "deliveredOutside", source: lot }];
     const kind = event.reason.startsWith(REVERSAL_PREFIX) ? "despatchReversed" : "returnedFromOutside";
     return [{ ...goods, kind: event.isOffered ? "offeredToMember" : kind, target: lot }];
   }
-  if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit)))
+  if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit))) {
     return sale(unitText(event.unit), 1, event.from, event.to);
+  }
   if (!isEvent(event, "shipment.itemDespatched", "shipment.itemReceived")) return [];
   const { sender, receiver, goods } = event;
   const shipment = idText("ship", event.shipment);
   const sent = goods.kind === "lot" ? lotText(goods.id) : unitText(goods.id);
   const outgoing = { company: sender, partner: receiver, target: shipment };
-  if (event.kind === "shipment.itemDespatched")
+  if (event.kind === "shipment.itemDespatched") {
     return [{ ...outgoing, kind: "inTransit", source: sent, quantity: event.quantity }];
+  }
   if (event.accepted === 0) return [];
-  const [accepted, quantity] = [event.lot === undefined ? sent : lotText(event.lot), event.accepted];
+  const accepted = event.lot === undefined ? sent : lotText(event.lot);
+  const quantity = event.accepted;
   return [
     { ...outgoing, kind: "shipped", source: accepted, quantity },
     { kind: "received", company: receiver, partner: sender, source: shipment, target: accepted, quantity },
@@ -84,7 +85,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
     if (event.origin === "imported") return { ...batch, kind: "imported" };
     return { ...batch, kind: "made", source: event.job && idText("job", event.job) };
   }
-  if (isEvent(event, "unit.installed"))
+  if (isEvent(event, "unit.installed")) {
     return {
       kind: "installed",
       company: event.owner,
@@ -92,6 +93,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
       target: unitText(event.into),
       quantity: 1,
     };
+  }
   if (isEvent(event, "lot.found")) {
     const { owner: company, quantity } = event;
     return { kind: "found", company, source: lotText(event.lot), target: lotText(event.into), quantity };
@@ -100,8 +102,9 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
     const { maker: company, quantity, positions } = event;
     return { kind: "reversed", company, source: lotText(event.lot), quantity, positions };
   }
-  if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted"))
+  if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted")) {
     return undefined;
+  }
   const from = { company: event.owner, source: lotText(event.lot) };
   if (event.kind === "piece.converted") {
     const positions = [{ first: event.position, last: event.position }];
@@ -109,8 +112,9 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   }
   const portion = { ...from, quantity: event.quantity, positions: event.positions };
   if (event.kind === "lot.split") return { ...portion, kind: "split", target: lotText(event.part) };
-  if (event.kind === "lot.restored")
+  if (event.kind === "lot.restored") {
     return { ...portion, kind: event.wasLost ? "recovered" : "restored", target: lotText(event.into) };
+  }
   if (event.kind === "lot.lost") return { ...portion, kind: "lost" };
   return { ...portion, kind: "consumed", target: idText("job", event.job) };
 }
@@ -138,15 +142,19 @@ function rowsOf({
 
 /** Some movements take two events of a receipt to describe. */
 function relationsIn(events: readonly Named[]) {
-  const [converted, shipped] = [new Set<string>(), new Set<string>()];
-  const [mergedBy, recycledFrom] = [new Map<string, Id<"acct">>(), new Map<string, string>()];
+  const converted = new Set<string>();
+  const shipped = new Set<string>();
+  const mergedBy = new Map<string, Id<"acct">>();
+  const recycledFrom = new Map<string, string>();
   for (const event of events) {
     if (isEvent(event, "piece.converted")) converted.add(unitText(event.into));
-    if (isEvent(event, "shipment.itemReceived") && event.goods.kind === "unit")
+    if (isEvent(event, "shipment.itemReceived") && event.goods.kind === "unit") {
       shipped.add(unitText(event.goods.id));
+    }
     if (isEvent(event, "lot.merged")) mergedBy.set(lotText(event.lot), event.owner);
-    if (isEvent(event, "unit.recycled"))
+    if (isEvent(event, "unit.recycled")) {
       for (const lot of event.lots) recycledFrom.set(lotText(lot), unitText(event.unit));
+    }
   }
   return { converted, shipped, mergedBy, recycledFrom };
 }

@@ -19,8 +19,9 @@ import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { RESOLUTION_SOURCE } from "./resolutions.ts";
 
 function* jobEntries(ctx: InboxContext, { maker, status, dueBy }: Job): Iterable<InboxEntry> {
-  if (isMe(ctx, maker) && (status === "OPEN" || status === "RUNNING"))
+  if (isMe(ctx, maker) && (status === "OPEN" || status === "RUNNING")) {
     yield entry(status === "OPEN" ? "job.start" : "job.finish", dueBy, "The job ends unfinished.");
+  }
 }
 
 /** QU-3: the next step for a lot in quarantine that has an unresolved failure. */

@@ -57,8 +57,9 @@ function memberReceipt(search: Search, source: string, supplier: Id<"acct">): re
   const shipment = source === "" ? undefined : storedId("ship", source);
   const record = shipment && state.get(shipments, shipment);
   if (record && isGoingBack(record)) return [];
-  if (!shipment || !record || !viewer.canSeeEntry(shipments, shipment, record))
+  if (!shipment || !record || !viewer.canSeeEntry(shipments, shipment, record)) {
     return [{ ...UNKNOWN, supplier }];
+  }
   const original = record.adjusts ? state.get(shipments, record.adjusts.shipment) : record;
   return [
     {
@@ -76,17 +77,20 @@ export async function findReceipts(search: Search, id: Id<"lot">) {
   const lot = state.get(lots, id);
   if (lot === undefined || !equalBytes(lot.owner, owner)) return { items: [], isComplete: true };
   const maker = lot.batch && state.get(batches, lot.batch)?.maker;
-  if (lot.batch && maker && equalBytes(maker, owner))
+  if (lot.batch && maker && equalBytes(maker, owner)) {
     return { items: outsideReceipt(search, lot.batch), isComplete: true };
+  }
   // The loop also visits the lots that it adds.
   const ancestors = new Set([idToText("lot", id)]);
   const deliveries = new Map<string, { readonly source: string; readonly partner: string }>();
-  for (const target of ancestors)
+  for (const target of ancestors) {
     for (const row of await sql.query(INCOMING, [target, accountText(owner), FLOWS_MAX])) {
-      const [source, partner] = [textIn(row, "source"), textIn(row, "partner")];
+      const source = textIn(row, "source");
+      const partner = textIn(row, "partner");
       if (partner !== "") deliveries.set(source || partner, { source, partner });
       else if (source.startsWith("lot1") && ancestors.size < ANCESTORS_MAX) ancestors.add(source);
     }
+  }
   const items = [...deliveries.values()]
     .slice(0, LOT_RECEIPTS_MAX)
     .flatMap((it) => memberReceipt(search, it.source, storedId("acct", it.partner)));

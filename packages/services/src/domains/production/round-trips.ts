@@ -50,17 +50,21 @@ class RoundTripSearch {
       const rows = await this.flowsOf(textIn(trade, "partner"), [...queue]);
       queue.clear();
       for (const row of rows) {
-        const [record, next, height] = [textIn(row, from), textIn(row, to), sign * numberIn(row, "height")];
+        const record = textIn(row, from);
+        const next = textIn(row, to);
+        const height = sign * numberIn(row, "height");
         // CO-8: an amendment adds an input after the job's output.
         if (!record.startsWith("job1") && height < (arrivals.get(record) ?? height)) continue;
-        if (row["partner"] === trade["company"] && trades.some((it) => it === row["kind"]))
+        if (row["partner"] === trade["company"] && trades.some((it) => it === row["kind"])) {
           this.found.add(record);
+        }
         if (
           row["partner"] !== "" ||
           next === "" ||
           height >= (arrivals.get(next) ?? Number.POSITIVE_INFINITY)
-        )
+        ) {
           continue;
+        }
         arrivals.set(next, height);
         queue.add(next);
       }

@@ -94,12 +94,13 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
 
 /** The columns of `transfers`, if the event gives a lot or a unit a new owner. */
 function transferOf(event: Named) {
-  if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined)
+  if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined) {
     return {
       record: idText("lot", event.lot),
       seller: accountText(event.sender),
       buyer: accountText(event.receiver),
     };
+  }
   if (!isEvent(event, "unit.accepted")) return undefined;
   const parties = { seller: accountText(event.from), buyer: accountText(event.to) };
   return event.what === "custody" ? undefined : { record: idText("unit", event.unit), ...parties };

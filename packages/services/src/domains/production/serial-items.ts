@@ -48,9 +48,11 @@ export class SerialItems {
 
   async unit(id: Id<"unit">): Promise<SerialItem | undefined> {
     const { state, viewer } = this.reader;
-    const [unit, record] = [state.get(units, id), idToText("unit", id)];
-    if (unit === undefined || !viewer.actsFor(this.company, (it) => it.reads.includes(units.name)))
+    const unit = state.get(units, id);
+    const record = idToText("unit", id);
+    if (unit === undefined || !viewer.actsFor(this.company, (it) => it.reads.includes(units.name))) {
       return undefined;
+    }
     const { serial, version, maker, batch } = unit;
     const batchNumber = batch && state.get(batches, batch)?.number;
     return {
@@ -70,9 +72,11 @@ export class SerialItems {
   async piece(id: Id<"lot">, position: number, serial: string): Promise<SerialItem | undefined> {
     const { state, viewer } = this.reader;
     const lot = state.get(lots, id);
-    if (lot?.batch === undefined || !hasPosition(state.get(initialPositions, id) ?? [], position))
+    if (lot?.batch === undefined || !hasPosition(state.get(initialPositions, id) ?? [], position)) {
       return undefined;
-    const [batch, record] = [lot.batch, idToText("lot", id)];
+    }
+    const batch = lot.batch;
+    const record = idToText("lot", id);
     const isHeld = this.isCompany(lot.owner) && hasPosition(lot.positions ?? [], position);
     const place = isHeld ? await this.placeOfStock(record, lot) : await this.placeAfter(id, position);
     if (place === undefined) return undefined;
@@ -102,8 +106,9 @@ export class SerialItems {
       if (parent !== undefined) return { status: "USED", usedIn: idToText("unit", parent) };
       if (status === "RETIRED" || status === "SCRAPPED") return { status: "WRITTEN_OFF" };
       // Until its order settles, a unit belongs to its maker.
-      if (status === "MADE" && customer && custodian && !this.isCompany(custodian))
+      if (status === "MADE" && customer && custodian && !this.isCompany(custodian)) {
         return { status: equalBytes(custodian, customer) ? "DELIVERED" : "IN_TRANSIT", customer };
+      }
       return (await this.transit(record)) ?? { status: offer ? "OFFERED" : "IN_STOCK" };
     }
     const exit = await this.lastExit(record);
@@ -119,7 +124,9 @@ export class SerialItems {
 
   /** A lot can change owner, so the piece may have left it before the company bought it, or after it sold it. */
   private async placeAfter(lot: Id<"lot">, position: number): Promise<Place | undefined> {
-    const [{ sql, state }, { company }, record] = [this.reader, this, idToText("lot", lot)];
+    const { sql, state } = this.reader;
+    const { company } = this;
+    const record = idToText("lot", lot);
     const delivered = state.get(deliveredLots, { company, lot });
     if (delivered !== undefined) {
       const delivery = this.read(outsideDeliveries, { company, index: delivered.index });
@@ -139,7 +146,8 @@ export class SerialItems {
   }
 
   private async placeOfRemoval(flow: Row): Promise<Place | undefined> {
-    const [kind, target] = [textIn(flow, "kind"), textIn(flow, "target")];
+    const kind = textIn(flow, "kind");
+    const target = textIn(flow, "target");
     if (kind === "converted") return await this.unit(storedId("unit", target));
     if (kind === "consumed") return { status: "USED", usedIn: target };
     return { status: kind === "lost" || kind === "reversed" ? "WRITTEN_OFF" : "UNKNOWN" };
@@ -158,7 +166,8 @@ export class SerialItems {
   }
 
   private placeOfExit(exit: Row): Place {
-    const [customer, target] = [textIn(exit, "customer"), textIn(exit, "target")];
+    const customer = textIn(exit, "customer");
+    const target = textIn(exit, "target");
     if (customer === "") return { status: "USED", usedIn: target };
     return {
       status: "DELIVERED",

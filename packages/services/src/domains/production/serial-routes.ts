@@ -59,12 +59,11 @@ class SerialSearch {
       number,
       number,
     ]);
-    const [unitRows, lotRows] = [
-      rows.filter((it) => it["batch"] === ""),
-      rows.filter((it) => it["batch"] !== ""),
-    ];
-    for (const row of unitRows)
+    const unitRows = rows.filter((it) => it["batch"] === "");
+    const lotRows = rows.filter((it) => it["batch"] !== "");
+    for (const row of unitRows) {
       this.add(await this.context.describe.unit(storedId("unit", textIn(row, "record"))));
+    }
     for (const ofBatch of Map.groupBy(lotRows, (it) => it["batch"]).values()) {
       const { serials } = piecesOf(this.context, must(ofBatch[0], "a lot"));
       if (serials.kind !== "pattern") continue;
@@ -78,7 +77,8 @@ class SerialSearch {
     const rows = await this.select("batch", [`${IS_LISTED} AND batch > ?`, after], "batch", LISTS_MAX);
     let decrypted = 0;
     for (const [at, row] of rows.entries()) {
-      const [batch, pieces] = [textIn(row, "batch"), piecesOf(this.context, row)];
+      const batch = textIn(row, "batch");
+      const pieces = piecesOf(this.context, row);
       const match = await pickFromList(this.context.service, pieces, (it) => this.matchIn(it));
       // A supplier's invalid list must not stop the search of the other batches.
       this.isComplete &&= match !== undefined;
@@ -141,7 +141,8 @@ class SerialSearch {
   }
 
   private select(columns: string, [test, ...values]: Condition, order: string, limit: number) {
-    const [{ sql, owner }, end] = [this.context, `ORDER BY ${order} LIMIT ${limit}`];
+    const { sql, owner } = this.context;
+    const end = `ORDER BY ${order} LIMIT ${limit}`;
     const [union, ...parameters] = unionOf(
       SERIAL_TABLES.map(({ name }) => [
         `SELECT DISTINCT ${columns} FROM ${name} WHERE company = ? AND ${test} ${end}`,
@@ -155,8 +156,9 @@ class SerialSearch {
 
 function firstPositions(ranges: Positions, from: number, count: number): readonly number[] {
   const positions: number[] = [];
-  for (const { first, last } of ranges)
+  for (const { first, last } of ranges) {
     for (let at = Math.max(first, from); at <= last && positions.length < count; at++) positions.push(at);
+  }
   return positions;
 }
 
@@ -167,10 +169,13 @@ async function* stockItems(
   from: number,
   count: number,
 ): AsyncGenerator<SerialItem | undefined, void, void> {
-  const [{ state, service, describe, owner }, record] = [context, textIn(row, "record")];
+  const { state, service, describe, owner } = context;
+  const record = textIn(row, "record");
   if (row["batch"] === "") return yield await describe.unit(storedId("unit", record));
-  const [id, pieces] = [storedId("lot", record), piecesOf(context, row)];
-  const [lot, { serials }] = [state.get(lots, id), pieces];
+  const id = storedId("lot", record);
+  const pieces = piecesOf(context, row);
+  const lot = state.get(lots, id);
+  const { serials } = pieces;
   // The lot may have been sold since it was indexed.
   if (lot === undefined || !equalBytes(lot.owner, owner)) return;
   const positions = firstPositions(lot.positions ?? [], from, count);
@@ -178,8 +183,9 @@ async function* stockItems(
     serials.kind === "pattern"
       ? positions.map((at) => patternSerial(serials, at))
       : await pickFromList(service, pieces, (list) => positions.map((at) => list[at]));
-  for (const [at, position] of positions.entries())
+  for (const [at, position] of positions.entries()) {
     yield await describe.piece(id, position, names?.[at] ?? "");
+  }
 }
 
 function cursorAt(key: string, position: number): string {

@@ -113,8 +113,9 @@ const exitRows = eventRows(
         : exit(goods, event.sender, event.receiver, idText("ship", event.shipment));
     }
     const unit: Goods = { kind: "unit", id: event.unit };
-    if (event.kind === "unit.installed")
+    if (event.kind === "unit.installed") {
       return exit(unit, event.owner, undefined, idText("unit", event.into));
+    }
     return event.what === "custody" ? [] : exit(unit, event.from, event.to);
   },
 );

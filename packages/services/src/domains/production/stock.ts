@@ -32,11 +32,12 @@ export async function findStock(
     const [key = "", id = "~"] = after.split("-");
     filters.push({ test: "(batch_key, id) > (?, ?)", values: [key, id] });
   }
-  if (versions !== undefined)
+  if (versions !== undefined) {
     filters.push({
       test: `version IN (${versions.map(() => "?").join(", ")})`,
       values: versions.map((it) => idToText("vers", it)),
     });
+  }
   const [created, ...bounds] = allOf(recordFilter("stock.id", range));
   const rows = await sql.query(
     `SELECT id, batch_key FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created}
@@ -60,7 +61,8 @@ export async function findRevisions(
   id: Id<"vers">,
 ): Promise<readonly Id<"vers">[]> {
   const numberOf = (it: Id<"vers">) => state.get(designVersions, it)?.part?.number;
-  const [number, owner] = [numberOf(id), ownerOfVersion(state, id)];
+  const number = numberOf(id);
+  const owner = ownerOfVersion(state, id);
   if (number === undefined || owner === undefined) return [id];
   const rows = await sql.query(
     "SELECT id FROM parts WHERE number_key = ? AND owner = ? AND id <> ? ORDER BY id LIMIT ?",

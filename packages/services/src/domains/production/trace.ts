@@ -181,7 +181,8 @@ export class Tracer {
     const lot = id && state.get(lots, id);
     if (id === undefined || lot === undefined) return undefined;
     const readable = this.read(lots, id);
-    const [incoming, outgoing] = [await this.totals(text, "backward"), await this.totals(text, "forward")];
+    const incoming = await this.totals(text, "backward");
+    const outgoing = await this.totals(text, "forward");
     if (readable === undefined && incoming.length + outgoing.length === 0) return undefined;
     const batch = lot.batch && state.get(batches, lot.batch);
     return {
@@ -340,11 +341,13 @@ export class Tracer {
     totals: readonly Row[],
     filter?: Condition,
   ): Promise<readonly Edge[]> {
-    const [{ direction, after }, { scope }] = [this.query, this];
+    const { direction, after } = this.query;
+    const { scope } = this;
     // A piece that has left the lot in a range did not go to the partner with the rest.
     const hasLeft = filter !== undefined && filter !== REST_OF_LOT;
-    if (scope === undefined || hasLeft || totals.every((it) => it["partner"] === ""))
+    if (scope === undefined || hasLeft || totals.every((it) => it["partner"] === "")) {
       return await this.edges(record, filter);
+    }
     const { records, isComplete } = await findRoundTrips(this.reader.sql, scope, record, direction);
     const trips = (isComplete ? records : [...records, undefined]).map(
       (it): Edge => ({ kind: "cameBack", record: it }),
@@ -371,7 +374,9 @@ export class Tracer {
   }
 
   private edgeOf(row: Row): Edge {
-    const [source, target, partner] = [textIn(row, "source"), textIn(row, "target"), textIn(row, "partner")];
+    const source = textIn(row, "source");
+    const target = textIn(row, "target");
+    const partner = textIn(row, "partner");
     const kind = must(
       TRACE_EDGE_KINDS.find((it) => it === row["kind"]),
       "a kind of flow",
@@ -403,7 +408,8 @@ export class Tracer {
   private keptOf(goods: string, shipmentText: string): number | undefined {
     const { state } = this.reader;
     const id = storedId("ship", shipmentText);
-    const [shipment, adjusted] = [state.get(shipments, id), state.get(receiptAdjustments, id)?.items];
+    const shipment = state.get(shipments, id);
+    const adjusted = state.get(receiptAdjustments, id)?.items;
     if (shipment !== undefined && isGoingBack(shipment)) return 0;
     if (shipment === undefined || adjusted === undefined) return undefined;
     const kept = shipment.items.map((item, at) => {
@@ -416,7 +422,8 @@ export class Tracer {
 
   /** Only the current holders learn that a part has left its assembly. */
   private isRemoved(partText: string, assemblyText: string): boolean {
-    const [part, assembly] = [storedId("unit", partText), storedId("unit", assemblyText)];
+    const part = storedId("unit", partText);
+    const assembly = storedId("unit", assemblyText);
     const isHeld = [part, assembly].some((it) => this.read(units, it) !== undefined);
     const parent = this.reader.state.get(units, part)?.parent;
     return isHeld && (parent === undefined || !equalBytes(parent, assembly));

@@ -15,16 +15,19 @@ function* purchaseEntries(
   ctx: InboxContext,
   { buyer, supplier, status, proposal, lines }: PurchaseOrder,
 ): Iterable<InboxEntry> {
-  if (proposal !== undefined && !isMe(ctx, proposal.by))
+  if (proposal !== undefined && !isMe(ctx, proposal.by)) {
     yield entry("purchase.agree", undefined, "The order stays as it is.");
+  }
   const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
   const isLate = open.some((it) => it.dueAt < ctx.now);
   // Orders with outside suppliers are often imported in bulk, and would fill the inbox.
-  if (isLate && supplier !== undefined && isMe(ctx, buyer))
+  if (isLate && supplier !== undefined && isMe(ctx, buyer)) {
     yield entry("purchase.overdue", undefined, "The order stays open, and work that needs its goods waits.");
+  }
   if (!isMe(ctx, supplier)) return;
-  if (status === "PLACED" && proposal === undefined)
+  if (status === "PLACED" && proposal === undefined) {
     yield entry("purchase.confirm", undefined, "Nothing can be despatched.");
+  }
   if (status !== "CONFIRMED" || open.length === 0) return;
   yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
 }
@@ -50,35 +53,40 @@ function* shortReceiptEntries(ctx: InboxContext, shipment: Shipment): Iterable<I
   const short = shipment.items.filter(isShortLot);
   const suspect = short.flatMap(({ goods }) => (goods.kind === "lot" ? [ctx.get(lots, goods.id)] : []));
 
-  if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner)))
+  if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner))) {
     yield entry(
       "shipment.short",
       undefined,
       "The missing or damaged goods stay in quarantine until you release them or write them off.",
     );
-  else if (suspect.length === 0 && isInNotice(ctx, shipment))
+  } else if (suspect.length === 0 && isInNotice(ctx, shipment)) {
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
+  }
 }
 
 function* reversalEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
-  if (isInNotice(ctx, shipment))
+  if (isInNotice(ctx, shipment)) {
     yield entry("shipment.reversed", undefined, "The shipment can no longer be received.");
+  }
 }
 
 function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
   const { sender, receiver, breach, endedAt } = shipment;
   if (endedAt !== undefined) return;
-  if (isMe(ctx, receiver) && shipment.adjusts !== undefined)
+  if (isMe(ctx, receiver) && shipment.adjusts !== undefined) {
     yield entry("shipment.acceptAdjustment", undefined, "The receipt and its charge stay as they are.");
+  }
   // A receiver that ordered nothing need not sign anything to be rid of the entry.
-  else if (isMe(ctx, receiver) && (shipment.order !== undefined || ctx.now <= takeBackTime(shipment)))
+  else if (isMe(ctx, receiver) && (shipment.order !== undefined || ctx.now <= takeBackTime(shipment))) {
     yield entry(
       "shipment.receive",
       undefined,
       breach ? "The goods stay in quarantine, because a limit was breached." : "The goods stay the sender's.",
     );
-  if (isMe(ctx, sender) && ctx.now > takeBackTime(shipment))
+  }
+  if (isMe(ctx, sender) && ctx.now > takeBackTime(shipment)) {
     yield entry("shipment.takeBack", undefined, "The goods cannot be used.");
+  }
 }
 
 function isOnItsWay({ status }: Shipment): boolean {

@@ -82,13 +82,15 @@ function remedyRows(state: StateView, id: Id<"unit">, owner: Id<"acct">, all: re
   const [unit, steps, holds]: [string, NewRow[], NewRow[]] = [idToText("unit", id), [], []];
   for (const [recall, recallId] of new Map(all.map((it) => [idToText("rcll", it), it]))) {
     const key = { recall: recallId, unit: id };
-    const [request, offer] = [state.get(refundRequests, key), state.get(remedyOffers, key)];
+    const request = state.get(refundRequests, key);
+    const offer = state.get(remedyOffers, key);
     if (request === undefined && offer === undefined) continue;
     const notice = must(state.get(recalls, recallId), "a recall");
     const issuer = accountText(notice.issuer);
-    if (request && notice.status === "OPEN")
+    if (request && notice.status === "OPEN") {
       steps.push({ unit, recall, party: issuer, step: "request", deadline: toMilliseconds(request.until) });
-    if (offer)
+    }
+    if (offer) {
       steps.push({
         unit,
         recall,
@@ -96,13 +98,15 @@ function remedyRows(state: StateView, id: Id<"unit">, owner: Id<"acct">, all: re
         step: "offer",
         deadline: toMilliseconds(offer.until),
       });
-    if (offer?.hold)
+    }
+    if (offer?.hold) {
       holds.push({
         record: unit,
         purpose: "recallRefund",
         hold: idToText("hold", offer.hold),
         payer: issuer,
       });
+    }
   }
   return { remedy_steps: steps, holds };
 }

@@ -122,7 +122,8 @@ export async function findRecalledSales(
   seller: Id<"acct">,
   range: UnitRange,
 ): Promise<Page<RecalledSale>> {
-  const [{ sql, state }, company] = [reader, accountText(seller)];
+  const { sql, state } = reader;
+  const company = accountText(seller);
   const page = await markedPage(reader, recall, "lot", range, [company]);
   const texts = page.items.map((it) => textIn(it, "subject"));
   const shipped = (await queryEach(sql, SHIPPED, texts)).filter((it) => it["company"] === company);
@@ -131,7 +132,8 @@ export async function findRecalledSales(
   );
   const reversals = Map.groupBy(await queryEach(sql, REVERSED, texts), (it) => textIn(it, "target"));
   const items = texts.flatMap((text) => {
-    const [id, shipment] = [storedId("lot", text), shipmentOf.get(text)];
+    const id = storedId("lot", text);
+    const shipment = shipmentOf.get(text);
     const sale = shipment
       ? saleToMember(state, shipment, id)
       : saleOutside(state, seller, id, reversals.get(text));
@@ -202,7 +204,8 @@ const COMPLETED = ["repair", "replacement", "refund", ...OUT_OF_SERVICE];
 
 /** A rate of only some of the units would mislead, so there is none while the recall spreads, or above the limit. */
 async function overallRate({ sql, state, viewer }: Reader, recall: Id<"rcll">): Promise<number | undefined> {
-  const [scope, record] = [scopeOf(viewer, lots), state.get(recalls, recall)];
+  const scope = scopeOf(viewer, lots);
+  const record = state.get(recalls, recall);
   if (record?.isSpreading) return undefined;
   if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
   const rows = await sql.query(MARKED, [
@@ -274,7 +277,8 @@ export async function findDiversions(
   const rows = await sql.query(LOCATIONS, [height, position, ...(end ?? [0, 0]), me, me, CANDIDATES_MAX + 1]);
   const items: Diversion[] = [];
   for (const [at, row] of rows.entries()) {
-    const [market, country] = [textIn(row, "market"), textIn(row, "country")];
+    const market = textIn(row, "market");
+    const country = textIn(row, "country");
     const source = LOCATION_SOURCES.find((it) => it === textIn(row, "source"));
     if (source !== undefined && /^[A-Za-z]{2}$/.test(country) && isOutside(market, country)) {
       const time = Nanos.of(BigInt(numberIn(row, "time")) * MILLISECOND);

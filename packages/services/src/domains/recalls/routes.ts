@@ -26,7 +26,8 @@ import {
 import { findWarnings } from "./warnings.ts";
 
 async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
-  const [sql, state] = [await currentIndex(service), service.chain.view];
+  const sql = await currentIndex(service);
+  const state = service.chain.view;
   if (state.get(recalls, recall) === undefined) throw new Problem("RECORD_NOT_FOUND");
   return { sql, state, viewer };
 }

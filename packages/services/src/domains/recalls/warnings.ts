@@ -114,13 +114,16 @@ function inspectionFindings(state: StateView, unit: PublicUnit, source: string):
 }
 
 function findingsOf(state: StateView, text: string): readonly Finding[] {
-  const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
-  if (!isRejection(version))
+  const version = idFromText("vers", text);
+  const lot = idFromText("lot", text);
+  const unit = idFromText("unit", text);
+  if (!isRejection(version)) {
     return [
       ...recallFindings(state, { kind: "version", id: version }),
       ...versionFindings(state, version),
       ...recallFindings(state, { kind: "product", id: version }),
     ];
+  }
   if (!isRejection(lot)) {
     const { certificates: passes = [] } = state.get(publicLots, lot) ?? {};
     return [

@@ -9,8 +9,9 @@ const REFUNDED = "The buyer gets the deposit back.";
 function* coreEntries(ctx: InboxContext, deposit: CoreDeposit, id: Id<"core">): Iterable<InboxEntry> {
   yield* drawEntries(ctx, { kind: "core", id });
   const { status, buyer, seller, dispute, until } = deposit;
-  if (status === "HELD" && isMe(ctx, buyer))
+  if (status === "HELD" && isMe(ctx, buyer)) {
     yield entry("core.return", until, "The seller keeps your deposit.");
+  }
   if (status === "RETURNED" && isMe(ctx, seller)) yield entry("core.review", until, REFUNDED);
   if (status === "DISPUTED" && isMe(ctx, dispute?.arbiter)) yield entry("core.rule", until, REFUNDED);
 }

@@ -7,8 +7,9 @@ function* rewardClaimEntries(
   ctx: InboxContext,
   { status, attestors, until }: RewardClaim,
 ): Iterable<InboxEntry> {
-  if (status === "PENDING" && isMe(ctx, ...attestors))
+  if (status === "PENDING" && isMe(ctx, ...attestors)) {
     yield entry("reward.decide", until, "The claim lapses without payment.");
+  }
 }
 
 export const REWARD_INBOX: readonly InboxSource[] = [

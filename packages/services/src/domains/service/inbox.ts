@@ -11,16 +11,19 @@ import { type ExaminedUnit, examine, hasUnknownLife, limitsOfUnit } from "./main
 function* warrantyEntries(ctx: InboxContext, claim: WarrantyClaim, id: Id<"wclm">): Iterable<InboxEntry> {
   yield* drawEntries(ctx, { kind: "warranty", id });
   const { status, claimant, warrantor, arbiter, until } = claim;
-  if (status === "OPEN" && isMe(ctx, warrantor))
+  if (status === "OPEN" && isMe(ctx, warrantor)) {
     yield entry("warranty.answer", until, "Your warranty is publicly recorded as not honoured.");
-  if (status === "ANSWERED" && isMe(ctx, claimant))
+  }
+  if (status === "ANSWERED" && isMe(ctx, claimant)) {
     yield entry("warranty.review", until, "The answer stands.");
-  if (status === "DISPUTED" && isMe(ctx, arbiter))
+  }
+  if (status === "DISPUTED" && isMe(ctx, arbiter)) {
     yield entry(
       "warranty.rule",
       until,
       claim.hasBackup ? "The claim passes to a backup arbiter." : "The claim ends undecided.",
     );
+  }
 }
 
 const BLOCKED = "It cannot be installed or certified.";
@@ -29,18 +32,20 @@ function* maintenanceEntries(unit: ExaminedUnit): Iterable<InboxEntry> {
   const pressing = limitsOfUnit(unit).filter((it) => it.status !== "ok");
   const service = pressing.find((it) => it.limit === "service");
   const life = pressing.find((it) => it.limit === "life");
-  if (service !== undefined)
+  if (service !== undefined) {
     yield entry(
       "unit.service",
       undefined,
       `It is due at ${service.dueAt} ${service.meter}, and has ${service.total}.`,
     );
-  if (life !== undefined)
+  }
+  if (life !== undefined) {
     yield entry(
       "unit.lifeLimit",
       undefined,
       `It expires at ${life.dueAt} ${life.meter}, and has ${life.total}.`,
     );
+  }
   if (unit.chain[0].inspection !== undefined) yield entry("unit.inspectDamage", undefined, BLOCKED);
   if (hasUnknownLife(unit)) yield entry("unit.certifyUsage", undefined, BLOCKED);
 }

@@ -121,7 +121,8 @@ async function recentRate(sql: Sql, unit: string, meter: Meter): Promise<Rate | 
     rows.find((it) => textIn(it, "source") !== "reading" || numberIn(it, "time") <= at - RECENT_MS) ??
     rows.at(-1) ??
     last;
-  const [usage, elapsed] = [numberIn(last, "total") - numberIn(first, "total"), at - numberIn(first, "time")];
+  const usage = numberIn(last, "total") - numberIn(first, "total");
+  const elapsed = at - numberIn(first, "time");
   return usage > 0 && elapsed > 0 ? { at, perMs: usage / elapsed } : undefined;
 }
 
@@ -134,7 +135,8 @@ function lineOf(state: StateView, id: Id<"unit">): readonly Id<"unit">[] {
 const URGENCY = ["overdue", "due", "ok"];
 
 function byUrgency(a: MaintenanceItem, b: MaintenanceItem): number {
-  const [first, second] = [a.forecast ?? Nanos.max, b.forecast ?? Nanos.max];
+  const first = a.forecast ?? Nanos.max;
+  const second = b.forecast ?? Nanos.max;
   return URGENCY.indexOf(a.status) - URGENCY.indexOf(b.status) || Number(first - second);
 }
 

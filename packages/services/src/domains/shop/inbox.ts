@@ -14,12 +14,13 @@ function* ticketEntries(ctx: InboxContext, file: FileRecord): Iterable<InboxEntr
   const price = ticketPrice(file.mediaType);
   if (price === undefined || file.status !== "LIVE" || !isMe(ctx, file.registrant)) return;
   const free = ctx.get(balances, { account: ctx.acting, currency: price.currency })?.free ?? 0;
-  if (free >= price.amount)
+  if (free >= price.amount) {
     yield entry(
       "shop.checkout",
       reminderEnd(file),
       "This reminder ends. The money stays in your balance until you order in the web app.",
     );
+  }
 }
 
 export const SHOP_INBOX: readonly InboxSource[] = [

@@ -178,11 +178,12 @@ export async function findMakers(sql: Sql, present: Present, query: MakerQuery):
   if (process !== undefined) machine.push(hasTag(`process:${process}`));
   if (material !== undefined) machine.push(hasTag(`material:${material}`));
   if (region !== undefined) machine.push(inRegion(region));
-  if (standard !== undefined)
+  if (standard !== undefined) {
     machine.push([
       "EXISTS (SELECT 1 FROM qualifications WHERE holder IN (m.id, m.owner) AND standard = ?)",
       idToText("stnd", standard),
     ]);
+  }
   const maker: Condition[] = [["k.completed >= ?", minCompleted]];
   if (query.q !== undefined) maker.push(await hasName(sql, query.q));
   return await examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {

@@ -38,21 +38,24 @@ export function* orderEntries(
   const { terms, status, until, proposal, purchase } = order;
   const next = new OrderSteps(ctx, id, order);
   const isSide = isMe(ctx, terms.buyer, terms.maker);
-  if (proposal !== undefined && isSide && !isMe(ctx, proposal.by))
+  if (proposal !== undefined && isSide && !isMe(ctx, proposal.by)) {
     yield entry(
       "order.approveProposal",
       until,
       "The proposal lapses, or earlier if the order's status changes.",
     );
+  }
   if (next.can("accept")) yield next.entry(purchase ? "shop.accept" : "order.accept");
   // The entry ends with the first sub-order or job, because the maker may make the parts itself.
-  if (next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined)
+  if (next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined) {
     yield beforeShipping(ctx, next, "order.sourceParts");
+  }
   if (isInProduction(order)) yield* productionEntries(ctx, next, steps);
   if (next.can("deliver")) yield next.entry("order.deliver");
   if (isMe(ctx, terms.buyer)) yield* buyerEntries(ctx, next);
-  if (isMe(ctx, terms.maker) && next.pending !== undefined && costsMaker(order, next.pending))
+  if (isMe(ctx, terms.maker) && next.pending !== undefined && costsMaker(order, next.pending)) {
     yield next.announce("order.reviewOutcome");
+  }
   if (next.can("rule") && dismissalOf(ctx) === undefined) yield next.entry("order.rule");
   if (next.can("approveRuling")) yield next.entry("order.approveRuling");
   else if (next.can("giveEvidence") && isSide) yield next.entry("order.giveEvidence");
@@ -65,13 +68,15 @@ function costsMaker({ terms }: Order, { payable, division, forfeited }: Settleme
 /** A buyer always gets the notice, because it either pays or goes without the goods. */
 function* buyerEntries(ctx: InboxContext, next: OrderSteps): Iterable<InboxEntry> {
   const { purchase, dispute, units: made } = next.order;
-  if (purchase !== undefined && dispute === undefined && (next.can("receive") || next.can("confirm")))
+  if (purchase !== undefined && dispute === undefined && (next.can("receive") || next.can("confirm"))) {
     yield next.announce("shop.receive");
-  else if (next.can("confirm")) yield next.announce("order.confirm");
-  else {
+  } else if (next.can("confirm")) {
+    yield next.announce("order.confirm");
+  } else {
     if (next.pending !== undefined) yield next.announce("order.reviewOutcome");
-    if (next.can("receive") && made.some((id) => isMe(ctx, ctx.require(units, id).offer?.to)))
+    if (next.can("receive") && made.some((id) => isMe(ctx, ctx.require(units, id).offer?.to))) {
       yield next.entry("order.receive");
+    }
   }
 }
 
@@ -122,8 +127,9 @@ function* productionEntries(
     needsInspection &&
     isMe(ctx, terms.inspector ?? terms.maker) &&
     complete.some((it) => it.quality === "NONE")
-  )
+  ) {
     yield due("order.inspect");
+  }
   // A buyer activates seals when it receives the units.
   const activator = { inspector: terms.inspector, maker: terms.maker, buyer: undefined }[terms.activation];
   const boundSeals = made.flatMap((unit) =>
@@ -132,8 +138,9 @@ function* productionEntries(
   const forCertifier = boundSeals.filter(({ unit, slot }) => replacementNeedsCertifier(ctx, unit, slot));
   if (isMe(ctx, activator) && boundSeals.length > forCertifier.length) yield due("order.activateSeals");
   if (!isMaker) return;
-  if (terms.requiresSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
+  if (terms.requiresSeal && !isStep("seal") && made.some((it) => it.seals.length === 0)) {
     yield due("order.attachSeals");
+  }
   yield* failed.map(({ id }) => about("unit", id, due("unit.replace")));
   const kept = away.find((it) => !isMe(ctx, it.offer?.to));
   if (kept !== undefined) yield about("unit", kept.id, due("unit.getBack"));
@@ -146,9 +153,11 @@ function* productionEntries(
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
-  if (obstacles.has("certificates") || isSealBroken || forCertifier.length > 0) yield due("order.unblock");
-  else if (obstacles.size === 0 && waiting.length + failed.length + away.length === 0 && !hasWarning)
+  if (obstacles.has("certificates") || isSealBroken || forCertifier.length > 0) {
+    yield due("order.unblock");
+  } else if (obstacles.size === 0 && waiting.length + failed.length + away.length === 0 && !hasWarning) {
     yield due(order.purchase ? "shop.ship" : "order.ship");
+  }
 }
 
 /** At most one entry for each kind of step, however many units wait for it. */
@@ -159,8 +168,9 @@ function* stepEntries(
 ): Iterable<InboxEntry> {
   const { maker, inspector } = next.order.terms;
   const first = (kind: ProcessStep["by"]) => waiting.find((it) => it.step.by === kind);
-  if (first("inspection") && isMe(ctx, inspector ?? maker))
+  if (first("inspection") && isMe(ctx, inspector ?? maker)) {
     yield beforeShipping(ctx, next, inspector ? "order.inspect" : "order.getInspection");
+  }
   if (!isMe(ctx, maker)) return;
   if (first("seal")) yield beforeShipping(ctx, next, "order.attachSeals");
   const service = first("service");

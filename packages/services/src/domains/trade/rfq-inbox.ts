@@ -4,15 +4,17 @@ import { BIDS_MAX, bids, type Rfq, type StateView } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 export function* buyerEntries(ctx: InboxContext, { buyer, status, until }: Rfq): Iterable<InboxEntry> {
-  if (status === "CHOOSING" && isMe(ctx, buyer))
+  if (status === "CHOOSING" && isMe(ctx, buyer)) {
     yield entry("rfq.choose", until, "The RFQ fails, and the bidders share your deposit.");
+  }
 }
 
 /** For an open RFQ whose criteria the participant meets. */
 export function* makerEntries(ctx: InboxContext, rfq: Rfq): Iterable<InboxEntry> {
   const hasBid = rfq.bids.some((id) => isMe(ctx, ctx.require(bids, id).bidder));
-  if (rfq.status === "OPEN" && !hasBid && rfq.bids.length < BIDS_MAX)
+  if (rfq.status === "OPEN" && !hasBid && rfq.bids.length < BIDS_MAX) {
     yield entry("rfq.bid", rfq.until, "Bidding closes.");
+  }
 }
 
 export function revealDeadline({ bidding }: Rfq): Nanos | undefined {

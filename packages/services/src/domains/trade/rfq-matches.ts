@@ -50,19 +50,21 @@ function participantReasons(rfq: Rfq, candidate: Candidate): readonly Reason[] {
   if (isOwnParty) add("independence", false, "independent of the buyer, inspector, carrier and arbiter");
   if (!hasRole(participant, "maker", rfq.decidedBy)) add("role", false, "role maker until the award");
   if (role !== undefined) add("role", hasRole(participant, role, bidder.now), `role ${role}`);
-  if (invited.length > 0)
+  if (invited.length > 0) {
     add(
       "invitation",
       invited.some((it) => equalBytes(it, bidder.acting)),
       "an invitation",
     );
+  }
   const hasRecord = hasReputation(bidder, rfq.eligibility);
-  if (minCompleted > 0 || maxDisputedBps < BPS || !hasRecord)
+  if (minCompleted > 0 || maxDisputedBps < BPS || !hasRecord) {
     add(
       "reputation",
       hasRecord,
       `at least ${minCompleted} completed and at most ${maxDisputedBps / 100}% disputed`,
     );
+  }
   return reasons;
 }
 

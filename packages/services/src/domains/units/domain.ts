@@ -7,7 +7,8 @@ import { UNIT_ROWS } from "./rows.ts";
 
 /** A reporter that gets its bond back is its own payee. */
 const reportBond: PaymentsOf<"seal.caseEnded"> = (it) => {
-  const [from, to] = [it.by, it.payee];
+  const from = it.by;
+  const to = it.payee;
   if (equalBytes(from, to)) return [];
   return [{ ...money(it), from, to, reason: "bond", record: idToText("seal", it.seal) }];
 };

@@ -41,8 +41,9 @@ function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<I
   // One entry of the order covers all the units that are on their way to its buyer.
   const order = id && ctx.require(orders, id);
   const steps = order === undefined ? [] : stepsOf(ctx, order);
-  if (!canTakeStep(steps, "receive", ctx.acting) && !canTakeStep(steps, "deliver", ctx.acting))
+  if (!canTakeStep(steps, "receive", ctx.acting) && !canTakeStep(steps, "deliver", ctx.acting)) {
     yield entry("unit.accept", offer.until, OFFER_EXPIRES);
+  }
 }
 
 /** N-217: the maker's own pass does not replace a laboratory's. */

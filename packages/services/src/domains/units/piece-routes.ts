@@ -71,14 +71,16 @@ function remember(cache: TreeCache, key: string, tree: PieceTree): PieceTree {
 async function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
   const cache: TreeCache = caches.get(service) ?? new Map();
   caches.set(service, cache);
-  const [key, { serials, seed, count }] = [bytesToKey(id), batch];
+  const key = bytesToKey(id);
+  const { serials, seed, count } = batch;
   // N-100: building a tree is expensive, so it needs its own turn.
   const build = (lines: () => readonly string[]) =>
     inTurn("api", () => remember(cache, key, cache.get(key) ?? new PieceTree(service.hasher, seed, lines())));
   const cached = cache.get(key);
   if (cached !== undefined) return remember(cache, key, cached);
-  if (serials.kind === "pattern")
+  if (serials.kind === "pattern") {
     return await build(() => Array.from({ length: count }, (_, at) => patternSerial(serials, at)));
+  }
   return await service.files.downloads.withWholeFile(async (read) => {
     // An earlier turn may have built the tree.
     const built = cache.get(key);
@@ -97,8 +99,9 @@ export const PIECE_ROUTES: readonly Route[] = [
     if (token === undefined || batch === undefined) throw new Problem("PIECE_NOT_FOUND");
     const { position, secret } = token;
     // The secret is checked first, so that the time of the answer does not show the size of the batch.
-    if (!timingSafeEqual(secret, pieceSecret(hasher, batch.seed, position)) || position >= batch.count)
+    if (!timingSafeEqual(secret, pieceSecret(hasher, batch.seed, position)) || position >= batch.count) {
       throw new Problem("PIECE_NOT_FOUND");
+    }
     const { pieces, siblings } = (await treeOf(service, token.batch, batch)).slice(position, position);
     const page = piecePageKey(hasher, batch.seed, token.batch, position);
     const key = { batch: token.batch, first: pageStart(position) };
@@ -115,8 +118,9 @@ export const PIECE_ROUTES: readonly Route[] = [
     if (lot === undefined || !viewer.canSeeEntry(lots, id, lot)) throw viewer.notFound();
     const batch = lot.batch && view.get(pieceSeeds, lot.batch);
     const range = lot.positions?.find((it) => it.last >= from);
-    if (lot.batch === undefined || batch === undefined || range === undefined)
+    if (lot.batch === undefined || batch === undefined || range === undefined) {
       return { first: from, pieces: [], siblings: [] };
+    }
     const first = Math.max(from, range.first);
     const tree = await treeOf(service, lot.batch, batch);
     return tree.slice(first, Math.min(range.last, first + SLICE_PIECES_MAX - 1));

@@ -48,7 +48,8 @@ export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly s
   let last = numberIn(highest, "number");
   const terms = new Map<number, readonly string[]>();
   const rows = (await queryEach(sql, DESIGN_SOURCES, ids)).flatMap((source) => {
-    const [id, versionId] = [textIn(source, "design"), textIn(source, "version")];
+    const id = textIn(source, "design");
+    const versionId = textIn(source, "version");
     const design = state.get(designs, storedId("dsgn", id));
     const version = state.get(designVersions, storedId("vers", versionId));
     if (design === undefined || version === undefined) return [];

@@ -65,8 +65,9 @@ class ListReader {
     const budget = new ReadBudget(REPORT_BYTES);
     for (const id of budget.take(ids.slice(0, CANDIDATES_MAX))) {
       const value = state.get(entity, id);
-      if (value !== undefined && viewer.canList(entity, id, value))
+      if (value !== undefined && viewer.canList(entity, id, value)) {
         found.push({ ...value, record: idToText(kind, id) });
+      }
     }
     if (ids.length > CANDIDATES_MAX || budget.hasTruncated) this.isComplete = false;
     return found;
@@ -91,7 +92,8 @@ class ListReader {
     );
     this.isComplete = rows.length <= DASHBOARD_ROWS_MAX;
     return rows.slice(0, DASHBOARD_ROWS_MAX).map((it) => {
-      const [partner, unit] = [textIn(it, "partner"), textIn(it, "unit")];
+      const partner = textIn(it, "partner");
+      const unit = textIn(it, "unit");
       return {
         record: textIn(it, "record"),
         time: timeIn(it),

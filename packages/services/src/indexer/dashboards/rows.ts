@@ -12,10 +12,11 @@ const declaredActivity = combineRules(DOMAINS.map((it) => it.activity ?? {}));
 
 function* activityOf(event: Named, state: StateView): Iterable<Activity> {
   yield* declaredActivity(event, state);
-  for (const { seller: company, amount, currency } of salesOf(event, state))
+  for (const { seller: company, amount, currency } of salesOf(event, state)) {
     yield amount === undefined
       ? { company, metric: "unpriced" }
       : { company, metric: "sales", amount, unit: currency };
+  }
 }
 
 /** BA-4: imported stock can have a job, but the company did not make it. */

@@ -25,9 +25,10 @@ export function timeIn(row: Row): Nanos {
 
 function eventsOf(metric: Metric): string {
   const newest = `time >= ? ORDER BY time DESC LIMIT ${EVENTS_READ_MAX}`;
-  if (metric === "royalties")
+  if (metric === "royalties") {
     return `SELECT time, currency AS unit, CASE source WHEN 'sale' THEN 0 ELSE amount END AS amount, 1 AS events
       FROM earnings WHERE payee = ? AND ${newest}`;
+  }
   const all = `SELECT time, unit, amount, record, 1 AS events FROM activity WHERE company = ? AND metric = '${metric}' AND ${newest}`;
   // A unit that fails again after rework is still one reject.
   return metric === "rejected"

@@ -76,19 +76,21 @@ function listsOf(
     else if (!roles.includes(role)) roles.push(role);
   }
   const lists: List[] = [];
-  for (const [reader, roles] of rolesByReader)
+  for (const [reader, roles] of rolesByReader) {
     lists.push(
       listOf(
         reader,
         roles.sort((a, b) => (a < b ? -1 : 1)),
       ),
     );
+  }
   // Sales come from the stored blocks. Their own lists keep all other lists a function of the state.
   for (const reader of sellers) lists.push(listOf(reader, ["seller"]));
   const { visibility } = must(indexedEntities().get(kind), "an indexed kind");
   const audience = listing.audience ?? audienceOf(visibility, state, { key: toId(kind, id), value: record });
-  if (audience !== undefined && audience !== "label")
+  if (audience !== undefined && audience !== "label") {
     lists.push({ reader: audience, kind, access: "record", status, roles: [] });
+  }
   return lists;
 }
 
@@ -116,7 +118,8 @@ export function entriesOf(
   const named = partners.filter((it) => it !== undefined);
   const wordsWith = (others: typeof named) =>
     searchText(name, ...words, ...others.map((it) => state.get(participants, it)?.name));
-  const [sortedName, allWords] = [sortKey(name), wordsWith(named)];
+  const sortedName = sortKey(name);
+  const allWords = wordsWith(named);
   return listsOf(state, record, sellers).map((list) => {
     const others = named.filter((it) => accountText(it) !== list.reader);
     const known = list.access === "label" ? byLabel?.version : version;

@@ -51,8 +51,9 @@ function entitiesOf(kinds: string | undefined): readonly IndexedEntity[] {
   const known = [...indexedEntities().keys()];
   return (kinds?.split(",") ?? known).map((kind) => {
     const entity = indexedEntities().get(kind);
-    if (entity === undefined)
+    if (entity === undefined) {
       throw new Problem("PARAMETER_INVALID", `Unknown kind ${kind}. Use ${known.join(", ")}.`);
+    }
     return entity;
   });
 }
@@ -94,7 +95,8 @@ async function findLists(context: Context, query: SearchQuery): Promise<readonly
   const [statement, ...parameters] = unionOf(
     Array.from(readers.keys(), (it) => [LISTS_OF_READER, it, `${listPrefix(it)} `, `${listPrefix(it)}!`]),
   );
-  const [roles, statuses] = [query.roles?.split(","), query.statuses?.split(",")];
+  const roles = query.roles?.split(",");
+  const statuses = query.statuses?.split(",");
   const lists = (await context.sql.query(statement, parameters))
     .map((it) => ({
       ...parseList(textIn(it, "reader"), textIn(it, "value")),
@@ -152,11 +154,12 @@ async function readPage(
 }
 
 export async function searchLists(context: Context, query: SearchQuery): Promise<SearchPage> {
-  if (hasPeriod(query) && (query.q !== undefined || !["newest", "oldest"].includes(query.sort)))
+  if (hasPeriod(query) && (query.q !== undefined || !["newest", "oldest"].includes(query.sort))) {
     throw new Problem(
       "PARAMETER_INVALID",
       "With `since` or `until`, omit `q`, and sort by newest or oldest.",
     );
+  }
   const lists = await findLists(context, query);
   if (lists.length === 0) return { items: [], next: undefined };
   const read = (matching: SearchCursor["matching"]) => readPage(context, query, lists, matching);

@@ -21,17 +21,21 @@ export const salesOf = combineRules(DOMAINS.map((it) => it.sales ?? {}));
 /** Royalties that a contest withholds leave the payer at once, and reach an author when the contest ends. */
 export function movementsOf(events: readonly Named[], state: StateView): readonly AccountMovement[] {
   const movements: AccountMovement[] = [];
-  for (const event of events)
-    for (const payment of paymentsOf(event, state))
+  for (const event of events) {
+    for (const payment of paymentsOf(event, state)) {
       if (payment.amount !== 0) addMovements(movements, payment);
+    }
+  }
   return movements;
 }
 
 function addMovements(movements: AccountMovement[], payment: Payment): void {
   const { from, to, amount, reason, currency, record, version, isPayerHidden } = payment;
-  if (from !== undefined)
+  if (from !== undefined) {
     movements.push({ account: from, amount: -amount, counterparty: to, reason, currency, record });
+  }
   const counterparty = isPayerHidden === true ? undefined : from;
-  if (to !== undefined)
+  if (to !== undefined) {
     movements.push({ account: to, amount, counterparty, reason, currency, record, version });
+  }
 }

@@ -36,12 +36,15 @@ export class StatementRows {
     for (const receipt of receipts) {
       for (const movement of movementsOf(receipt.events, state)) {
         this.addHeight(movement.account, height);
-        if (EARNINGS.has(movement.reason) && movement.amount > 0)
+        if (EARNINGS.has(movement.reason) && movement.amount > 0) {
           this.addEarning(height, receipt, movement.reason, movement);
+        }
       }
-      for (const event of receipt.events)
-        for (const sale of salesOf(event, state))
+      for (const event of receipt.events) {
+        for (const sale of salesOf(event, state)) {
           this.addEarning(height, receipt, "sale", { ...sale, account: sale.seller, amount: sale.earned });
+        }
+      }
     }
   }
 

@@ -99,8 +99,9 @@ async function lastHeightIn(
 
 /** The events of a block with an index below `before`, newest first. */
 function* eventsBefore(chain: IndexedChain, height: Height, before: number): Iterable<IndexedEvent> {
-  for (let end = Math.min(before, chain.outcome(height)?.events ?? 0); end > 0; end -= CHUNK_EVENTS)
+  for (let end = Math.min(before, chain.outcome(height)?.events ?? 0); end > 0; end -= CHUNK_EVENTS) {
     yield* [...chain.events(height, Math.max(0, end - CHUNK_EVENTS), end)].reverse();
+  }
 }
 
 /**
@@ -123,8 +124,9 @@ export async function findMovements(
   let next: string | undefined;
   for (const height of heights) {
     for (const it of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
-      if (!isInPeriod({ since: period.since }, timeOfReceipt(it.receipt)))
+      if (!isInPeriod({ since: period.since }, timeOfReceipt(it.receipt))) {
         return { items, next: undefined, isComplete };
+      }
       const all = movementsIn(it, chain.view, account)
         .filter(({ time }) => isInPeriod(period, time))
         .toReversed();

@@ -154,8 +154,9 @@ export const anchor = operation({
     const record = ctx.get(channels, channel);
     // H-17: a member could otherwise prevent every claim by changing its validator key. The members stay fixed.
     if (update.kind === "changes" && record !== undefined && acceptsClaims(record)) {
-      for (const change of update.changes)
+      for (const change of update.changes) {
         followChange(ctx, channel, { kind: "main", channel: record }, change);
+      }
       return;
     }
     const side = requireSide(ctx, channel);

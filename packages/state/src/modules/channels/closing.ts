@@ -54,8 +54,9 @@ type Reason = NonNullable<Channel["closure"]>["reason"];
 function closeChannel(ctx: Context, id: Id<"chan">, reason: Reason): void {
   const channel = ctx.require(channels, id);
   if (channel.closesAt !== undefined) ctx.cancelTimer(graceEnds, channel.closesAt, { channel: id });
-  for (const { seq } of ctx.get(channelOutboxes, id)?.pending ?? [])
+  for (const { seq } of ctx.get(channelOutboxes, id)?.pending ?? []) {
     endTransfer(ctx, { kind: "main", channel }, { channel: id, seq }, "UNRESOLVED");
+  }
   const agreeBy = fromNow(ctx, "payoutAgreementTerm");
   const closure = { reason, agreeBy, ruleBy: addNanos(agreeBy, ctx.parameter("rulingTerm")) };
   ctx.put(channels, id, { ...channel, closeVotes: [], closesAt: undefined, closure, status: "CLOSED" });
@@ -137,8 +138,9 @@ export const requestClose = operation({
 
 /** Call after a block is anchored. A block that is itself older than the timeout cancels nothing. */
 export function cancelCloseRequest(ctx: Context, id: Id<"chan">, channel: Channel): void {
-  if (channel.closesAt === undefined || ctx.now > anchorExpiry(channel, ctx.require(channelAnchors, id)))
+  if (channel.closesAt === undefined || ctx.now > anchorExpiry(channel, ctx.require(channelAnchors, id))) {
     return;
+  }
   ctx.cancelTimer(graceEnds, channel.closesAt, { channel: id });
   ctx.put(channels, id, { ...channel, closesAt: undefined, status: "OPEN" });
   ctx.emit(closeRequestCancelled, { channel: id });

@@ -54,8 +54,9 @@ export class CertifiedState {
     // K-7: a manifest proves nothing until the members have confirmed it.
     check(certificate.recovery === undefined, "CERTIFICATE_INVALID");
     requireSignedBy(ctx, { ...this.anchor, ...signers }, certificate);
-    if (certificate.height > this.anchor.provenHeight)
+    if (certificate.height > this.anchor.provenHeight) {
       ctx.put(channelAnchors, channel, withProven(this.anchor, certificate));
+    }
   }
 
   requireClaim(claim: Claim, proof: StateProof): void {

@@ -68,8 +68,9 @@ function requireValidTerms(ctx: Context, terms: ChannelRegistration): void {
   requireTerm(terms.anchorTimeout <= ANCHOR_TIMEOUT_MAX, "the anchor timeout is longer than 90 days");
   const codes = terms.currencies.map((it) => it.code);
   requireTerm(new Set(codes).size === codes.length, "a currency is listed twice");
-  for (const { code, decimals } of terms.currencies)
+  for (const { code, decimals } of terms.currencies) {
     requireTerm(ctx.require(currencies, code).decimals === decimals, `${code} has other decimals`);
+  }
 }
 
 export const register = operation({
@@ -148,7 +149,8 @@ export function updateMembers(ctx: Context, id: Id<"chan">): void {
     return;
   }
   const opens = channel.status === "PROPOSED";
-  const [before, after] = [opens ? [] : memberAccounts(channel), memberAccounts({ members })];
+  const before = opens ? [] : memberAccounts(channel);
+  const after = memberAccounts({ members });
   // H-11: the votes that remain after a removal could be unanimous, and no further vote would close the channel.
   const keysOf = (list: Channel["members"]) => concatBytes(...list.map((it) => it.validator));
   const closeVotes = equalBytes(keysOf(members), keysOf(channel.members)) ? channel.closeVotes : [];

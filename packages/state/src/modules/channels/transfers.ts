@@ -141,7 +141,8 @@ export const receive = operation({
   codes: [...PROOF_CODES, "NOT_A_MEMBER", "NOT_BRIDGED", "CURRENCY_PAUSED", "FROZEN", "POOL_EXCEEDED"],
   events: [transferReceived],
   run(ctx, { channel, seq, certificate, proof, transfer }) {
-    const [side, key] = [requireSide(ctx, channel), { channel, seq }];
+    const side = requireSide(ctx, channel);
+    const key = { channel, seq };
     check(ctx.get(receivedTransfers, key) === undefined, "DUPLICATE");
     check(ctx.now <= transfer.deadline, "DEADLINE_PASSED");
     const source = new CertifiedState(ctx, channel, certificate);
@@ -190,7 +191,8 @@ export const acknowledge = operation({
   codes: PROOF_CODES,
   events: [transferDelivered],
   run(ctx, { channel, seq, certificate, proof }) {
-    const [side, key] = [requireSide(ctx, channel), { channel, seq }];
+    const side = requireSide(ctx, channel);
+    const key = { channel, seq };
     requirePending(ctx, key);
     new CertifiedState(ctx, channel, certificate).requireEntry(receivedTransfers, key, true, proof);
     ctx.emit(transferDelivered, endTransfer(ctx, side, key, "DELIVERED"));
@@ -208,7 +210,8 @@ export const refund = operation({
   codes: [...PROOF_CODES, "STILL_WAITING", "POOL_EXCEEDED"],
   events: [transferRefunded],
   run(ctx, { channel, seq, certificate, proof, head }) {
-    const [side, key] = [requireSide(ctx, channel), { channel, seq }];
+    const side = requireSide(ctx, channel);
+    const key = { channel, seq };
     const transfer = requirePending(ctx, key);
     const destination = new CertifiedState(ctx, channel, certificate);
     destination.requireEntry(receivedTransfers, key, undefined, proof);

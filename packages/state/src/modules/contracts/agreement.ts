@@ -64,8 +64,9 @@ function priceConflict(
   if (minimum < periodPrice) return "the minimum is below the price per period";
   if (cap < minimum) return "the cap is below the minimum";
   if (availabilityCredit > minimum) return "the availability credit is above the minimum";
-  if (meter === undefined && (usagePrice > 0 || cap > minimum))
+  if (meter === undefined && (usagePrice > 0 || cap > minimum)) {
     return "without a meter, usage has no price and the cap equals the minimum";
+  }
   return undefined;
 }
 
@@ -75,7 +76,8 @@ function checkTerms(ctx: Context, terms: ContractTerms): void {
   check(reason === undefined, "CONTRACT_TERMS_INVALID", { reason: reason ?? "" });
   // Called only to refuse terms whose charges could overflow.
   addAmounts(multiplyAmount(cap, periods), addAmounts(deposit, arbiterFee));
-  const [periodMin, termMax] = [ctx.parameter("contractPeriodMin"), ctx.parameter("contractTermMax")];
+  const periodMin = ctx.parameter("contractPeriodMin");
+  const termMax = ctx.parameter("contractTermMax");
   check(period >= periodMin && period * BigInt(periods) <= termMax, "DEADLINE_OUT_OF_BOUNDS", {
     field: "period",
     min: durationToText(periodMin),

@@ -79,11 +79,13 @@ export function spreadUsage(
   from: MeterPoint,
   to: MeterPoint,
 ): readonly UsageRun[] {
-  const [first, last] = [periodAt(prices, schedule, from.at), periodAt(prices, schedule, to.at)];
+  const first = periodAt(prices, schedule, from.at);
+  const last = periodAt(prices, schedule, to.at);
   if (first === last) return [{ first, count: 1, usage: to.total - from.total }];
   const afterFirst = totalAt(from, to, periodEnd(prices, schedule, first));
   const beforeLast = totalAt(from, to, periodEnd(prices, schedule, last - 1));
-  const [between, usage] = [last - first - 1, beforeLast - afterFirst];
+  const between = last - first - 1;
+  const usage = beforeLast - afterFirst;
   const remainder = between === 0 ? 0 : usage % between;
   const each = between === 0 ? 0 : (usage - remainder) / between;
   return [
@@ -122,10 +124,8 @@ export function billUsage(
   const at = reading.at < from.at ? from.at : Nanos.of(min(reading.at, now));
   const to = { at, total: totalAt(from, reading, at) };
   const runs = spreadUsage(prices, schedule, from, to);
-  const [current, late] = [
-    { usage: 0, surcharge: 0n },
-    { usage: 0, surcharge: 0n },
-  ];
+  const current = { usage: 0, surcharge: 0n };
+  const late = { usage: 0, surcharge: 0n };
   const currentPeriod = periodAt(prices, schedule, now);
   let billed = from;
   for (const [index, { first, count, usage }] of runs.entries()) {

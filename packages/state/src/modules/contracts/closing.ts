@@ -204,9 +204,11 @@ export const reviewEnds = timer({
     "Close a contract whose return the provider neither accepted nor disputed, as if it had accepted. While a dispute from the term is open, start another review period instead.",
   events: CLOSING_EVENTS,
   run(ctx, { contract: id }) {
-    if (hasOpenDispute(ctx.require(contracts, id)))
+    if (hasOpenDispute(ctx.require(contracts, id))) {
       changeContract(ctx, id, { until: fromNow(ctx, "contractReturnTerm") });
-    else closeContract(ctx, id, { reason: "unanswered", award: ZERO, isReturned: true });
+    } else {
+      closeContract(ctx, id, { reason: "unanswered", award: ZERO, isReturned: true });
+    }
   },
   postpone: (ctx, { contract }, by) => postponeUntil(ctx, contracts, contract, by),
   refund: refundContract,

@@ -113,10 +113,11 @@ export const dispute = operation({
     check(sides.length > 0, "WRONG_STATUS", { reason: "a dispute is already open" });
     requireActing(ctx, ...sides.map((it) => terms[it]));
     const side = equalBytes(ctx.acting, terms.provider) ? "provider" : "customer";
-    if (fees[side] === undefined)
+    if (fees[side] === undefined) {
       changeContract(ctx, id, {
         fees: { ...fees, [side]: holdFor(ctx, id, terms.currency, terms.arbiterFee) },
       });
+    }
     openDispute(ctx, id, [{ by: ctx.acting, digest }]);
   },
 });
@@ -183,8 +184,9 @@ export const rule = operation({
     if (endsTerm && isRunning(contract)) endTerm(ctx, id, accountOf(contract));
     endDispute(ctx, id, ruling);
     const after = ctx.require(contracts, id);
-    if (isRunning(after))
+    if (isRunning(after)) {
       changeContract(ctx, id, { status: updateRightOfUse(ctx, id, terms, accountOf(after)) });
+    }
   },
 });
 

@@ -70,8 +70,9 @@ export function requireContract(
 ): Contract {
   const contract = ctx.require(contracts, id);
   requireActing(ctx, contract.terms.provider, contract.terms.customer, contract.terms.arbiter);
-  if (!statuses.includes(contract.status))
+  if (!statuses.includes(contract.status)) {
     refuse("WRONG_STATUS", { status: contract.status, expected: statuses.join(" or ") });
+  }
   check(contract.until === undefined || ctx.now <= contract.until, "DEADLINE_PASSED");
   return contract;
 }

@@ -264,8 +264,9 @@ export const restore = operation({
     const { outageSince } = account;
     check(outageSince !== undefined, "WRONG_STATUS", { reason: "no outage is reported" });
     // Otherwise the provider could keep the unit, and deny the customer its credit and its early termination.
-    if (equalBytes(ctx.acting, terms.provider))
+    if (equalBytes(ctx.acting, terms.provider)) {
       check(!isSameId(ctx.require(units, terms.unit).custodian, terms.provider), "PROVIDER_HAS_CUSTODY");
+    }
     const downtime = downtimeAt(terms, account, ctx.now);
     changeContract(ctx, id, { account: { ...account, outageSince: undefined, downtime } });
     ctx.emit(restored, { contract: id, by: ctx.acting, outage: durationBetween(outageSince, ctx.now) });

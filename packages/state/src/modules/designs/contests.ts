@@ -333,8 +333,9 @@ export const appeal = operation({
   run(ctx, { version: id, reason }) {
     const record = ctx.require(contests, id);
     const { ruling } = record;
-    if (ruling === undefined || record.appeal !== undefined)
+    if (ruling === undefined || record.appeal !== undefined) {
       refuse("WRONG_STATUS", { reason: "there is no ruling to appeal" });
+    }
     const { design, authors } = ctx.require(designVersions, id);
     const defendants = [ctx.require(designs, design).owner, ...authors.map((it) => it.payee)];
     // A contester with a share could otherwise take the defendants' only appeal.

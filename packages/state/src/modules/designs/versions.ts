@@ -567,8 +567,9 @@ export function shareVersion(
     : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
   if (isShared !== true) return;
   const others = [buyer, terms.inspector, terms.arbiter].filter((it) => it !== undefined);
-  for (const reader of [...others, ...(makers === "all" ? [undefined] : makers)])
+  for (const reader of [...others, ...(makers === "all" ? [undefined] : makers)]) {
     ctx.put(versionReaders, { version, reader }, true);
+  }
 }
 
 /** Counts available versions. A design that has any counts towards its owner's limit of open objects. */

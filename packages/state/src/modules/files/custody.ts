@@ -50,7 +50,8 @@ export function putCustody(
   const isValid = threshold <= custodians && (threshold > 1 || threshold === custodians);
   check(isValid, "THRESHOLD_INVALID", { threshold, custodians });
   requireDistinct(shares.map((it) => bytesToKey(it.custodian)));
-  for (const { custodian } of shares)
+  for (const { custodian } of shares) {
     check(ctx.get(encryptionKeys, custodian) !== undefined, "NOT_A_CUSTODIAN", { custodian });
+  }
   ctx.put(fileCustody, id, { threshold, shares, ownerCopies, sharedAt: ctx.now });
 }

@@ -39,9 +39,11 @@ export function requireEntitled(ctx: Context, file: FileRecord, access: Access):
   // A machine's key is kept on an exposed host, so it does not open its owner's own or granted files.
   check(ctx.via !== "machine" || reason.kind === "licence", "NOT_PERMITTED");
   check(isEntitled(ctx, file, access), "NOT_ENTITLED", { reason: reason.kind });
-  if (reason.kind === "licence")
+  if (reason.kind === "licence") {
     requireRestrictionMet(ctx, accessTermsOf(ctx, file), reason, access.recipient);
-  else if (reason.kind !== "owner" && reason.kind !== "grant") requireArbiter(ctx, ctx.acting);
+  } else if (reason.kind !== "owner" && reason.kind !== "grant") {
+    requireArbiter(ctx, ctx.acting);
+  }
 }
 
 /** F-14: whether the request waits for the owner. That can take days, so its reason may have ended since. */
@@ -94,8 +96,9 @@ function isEntitled(ctx: Context, file: FileRecord, { file: id, reason }: Access
       return arbitratesDispute(ctx, id, file, reason.order);
     case "contest": {
       const contest = ctx.get(contests, reason.version);
-      if (contest === undefined || ctx.now > contest.until || !isSameId(contest.arbiter, ctx.acting))
+      if (contest === undefined || ctx.now > contest.until || !isSameId(contest.arbiter, ctx.acting)) {
         return false;
+      }
       return (
         isSameId(file.attachedTo?.id, reason.version) && canReadPlaintext(ctx, id, file, contest.contester)
       );
@@ -158,6 +161,7 @@ function requireRestrictionMet(
     { standard },
   );
   // The maker can replace a machine's signing key with its own, but only a certifier can name this key.
-  if (restriction.kind === "machine")
+  if (restriction.kind === "machine") {
     check(isSameId(certificate.encryptionKey, recipient), "RECIPIENT_MISMATCH");
+  }
 }

@@ -31,7 +31,9 @@ export const registerEvidence = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, ...fields }) {
-    const [order, party, { size, encryption }] = [ctx.require(orders, id), ctx.acting, fields];
+    const order = ctx.require(orders, id);
+    const party = ctx.acting;
+    const { size, encryption } = fields;
     const { buyer, maker } = order.terms;
     requireActing(ctx, buyer, maker, financierOf(ctx, order));
     check(order.status === "DISPUTED" || order.status === "RULED", "WRONG_STATUS", {
@@ -45,8 +47,9 @@ export const registerEvidence = operation({
     chargeStorage(ctx, ctx.require(participants, party), size);
     const file = addFile(ctx, fields);
     ctx.put(evidenceFiles, file, true);
-    for (const reader of withoutId([buyer, maker, currentArbiter(order)], party))
+    for (const reader of withoutId([buyer, maker, currentArbiter(order)], party)) {
       addGrant(ctx, file, party, reader);
+    }
     const { plainDigest } = encryption;
     const isListed = ctx
       .get(orderDocuments, id)

@@ -48,8 +48,9 @@ export const reportMissing = operation({
       const keys = [...(ctx.get(missingReports, id) ?? []), ctx.sender];
       const reporters = current.filter((it) => includesId(keys, it));
       ctx.put(missingReports, id, reporters);
-      if (3 * reporters.length > 2 * current.length)
+      if (3 * reporters.length > 2 * current.length) {
         ctx.attempt(() => removeUnusedFile(ctx, id, file), "apply");
+      }
     }
   },
 });

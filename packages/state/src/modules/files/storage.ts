@@ -221,8 +221,9 @@ function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
   keepGrantees(ctx, id, []);
   addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
   addCustomerStorage(ctx, registrant, -chargeFor(size));
-  if (machine !== undefined)
+  if (machine !== undefined) {
     addToCounter(ctx, machineStorageUsage, { machine, owner: registrant }, -chargeFor(size));
+  }
   addToCounter(ctx, storedFiles, { digest, size }, -1);
   ctx.emit(removed, { file: id, size, digest });
 }
@@ -345,7 +346,8 @@ export const replace = operation({
   events: [replaced, removed],
   objects: ({ file, replacement }) => [file, replacement],
   run(ctx, { file: id, replacement }) {
-    const [old, fresh] = [requireOwnEncryptedFile(ctx, id), requireOwnEncryptedFile(ctx, replacement)];
+    const old = requireOwnEncryptedFile(ctx, id);
+    const fresh = requireOwnEncryptedFile(ctx, replacement);
     const isCopy = !equalBytes(id, replacement) && isSameId(old.plainDigest, fresh.plainDigest);
     check(isCopy && fresh.attachedTo === undefined, "REPLACEMENT_MISMATCH");
     check(fresh.isDirect ? !isPartFile(ctx, old) : !old.isDirect, "CUSTODIANS_FIXED");

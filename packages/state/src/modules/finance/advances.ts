@@ -110,8 +110,9 @@ export const fund = operation({
     requireVerified(ctx, maker);
     const { inspector, arbiter } = requireOrder(ctx, order, ...ADVANCE_ORDER_STATUSES).terms;
     // The financier gains if the maker is paid, so it must not be the one to decide that.
-    for (const party of [maker, inspector, arbiter])
+    for (const party of [maker, inspector, arbiter]) {
       if (party !== undefined) requireIndependent(ctx, financier, party);
+    }
     requireNotFrozen(ctx, maker, currency);
     transfer(ctx, { from: financier, to: maker, currency, amount });
     addDependent(ctx, financier);

@@ -235,10 +235,8 @@ export const claimRecourse = operation({
     const seller = pledge === undefined ? receivable.recourse : pledgor;
     if (seller === undefined || recourseUntil === undefined || ctx.now > recourseUntil) refuse("NO_RECOURSE");
     // FI-10: a payment covers interest first, so a seller's credit (RT-7) leaves part of the face value unpaid.
-    const [by, amount] = [
-      ctx.acting,
-      pledge?.owed ?? Amount.of(Math.max(0, receivable.amount - receivable.paid)),
-    ];
+    const by = ctx.acting;
+    const amount = pledge?.owed ?? Amount.of(Math.max(0, receivable.amount - receivable.paid));
     check(amount > 0, "NO_RECOURSE");
 
     // I-21: the new invoice offsets nothing, because the seller may have no money while the debtor still pays.

@@ -48,7 +48,8 @@ export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"in
   const { debtor, creditor, origin, order, currency, amount } = debt;
   // PO-2: a purchase order has been counted already.
   if (origin !== "purchase") ctx.countOutflow(debtor, currency, amount);
-  const [invoice, receivable] = [ctx.newId("inv"), ctx.newId("rcv")];
+  const invoice = ctx.newId("inv");
+  const receivable = ctx.newId("rcv");
   const dueAt = addNanos(ctx.now, period);
   const balance = { unpaid: amount, interest: ZERO, paid: ZERO, status: "OPEN" } as const;
   ctx.put(invoices, invoice, {
@@ -90,7 +91,8 @@ function partiesOf(it: Receivable | undefined): readonly Id<"acct">[] {
 
 /** FI-11: every write of a receivable goes through here, so that the accounts of its parties stay open. */
 export function putReceivable(ctx: Context, id: Id<"rcv">, receivable: Receivable): void {
-  const [before, after] = [partiesOf(ctx.get(receivables, id)), partiesOf(receivable)];
+  const before = partiesOf(ctx.get(receivables, id));
+  const after = partiesOf(receivable);
   for (const party of after) if (!includesId(before, party)) addDependent(ctx, party);
   for (const party of before) if (!includesId(after, party)) removeDependent(ctx, party);
   ctx.put(receivables, id, receivable);

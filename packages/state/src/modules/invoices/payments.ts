@@ -73,9 +73,11 @@ export function chargeInterest(ctx: Context, id: Id<"inv">): void {
   const { days, amount } = accruedInterest(invoice, businessTime(ctx, ctx.now));
   if (days === invoice.interestDays) return;
   const shares = partsOf(ctx, invoice).map((it) => ({ name: it, weight: it.record.unpaid }));
-  for (const { name: part, amount: share } of split(amount, shares))
-    if (share > 0)
+  for (const { name: part, amount: share } of split(amount, shares)) {
+    if (share > 0) {
       putReceivable(ctx, part.id, { ...part.record, interest: Amount.of(part.record.interest + share) });
+    }
+  }
   changeInvoice(ctx, id, {
     interest: Amount.of(invoice.interest + amount),
     interestLeft: Amount.of(invoice.interestLeft - amount),
@@ -107,8 +109,9 @@ export function distributePool(ctx: Context, id: Id<"inv">): void {
     weight: it.record.unpaid + it.record.interest,
   }));
   let interestPaid = 0;
-  for (const { name: part, amount } of split(pooled, shares))
+  for (const { name: part, amount } of split(pooled, shares)) {
     if (amount > 0) interestPaid += payReceivable(ctx, pool, part, amount);
+  }
   changeInvoice(ctx, id, {
     pool: undefined,
     pooled: Amount.of(0),

@@ -60,7 +60,8 @@ export function highestClaim({ unpaid, interest }: Receivable, debt: Invoice): n
 /** FI-11: removes a receivable and its interest from the debt. */
 function writeOff(ctx: Context, id: Id<"rcv">, invoice: Id<"inv">): void {
   chargeInterest(ctx, invoice);
-  const [receivable, debt] = [ctx.require(receivables, id), ctx.require(invoices, invoice)];
+  const receivable = ctx.require(receivables, id);
+  const debt = ctx.require(invoices, invoice);
   const nothingOwed = { unpaid: Amount.of(0), interest: Amount.of(0), offer: undefined, recourse: undefined };
   putReceivable(ctx, id, { ...receivable, ...nothingOwed, status: "WAIVED" });
   ctx.put(invoices, invoice, {

@@ -34,12 +34,13 @@ export const setMessageKey = operation({
     check(ctx.chain.isRegistrableKey("ed25519", signingKey), "KEY_INVALID");
     check([encryptionKey, orderKey, addressKey].every(isUsableEncryptionKey), "KEY_INVALID");
     const latest = ctx.get(messageKeys, participant);
-    if (latest !== undefined)
+    if (latest !== undefined) {
       ctx.put(
         replacedMessageKeys,
         { participant, number: latest.number },
         { ...latest, replacedAt: ctx.now },
       );
+    }
     const number = latest === undefined ? 0 : latest.number + 1;
     const keys = { signingKey, encryptionKey, orderKey, addressKey, previousSecret };
     ctx.put(messageKeys, participant, { number, participantKey, ...keys, replacedAt: undefined });

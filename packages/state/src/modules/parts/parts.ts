@@ -96,7 +96,8 @@ function addPart(ctx: Context, part: Part, currency: string): void {
   const owner = ctx.acting;
   const { number, revision } = part;
   check(ctx.get(partNumbers, { owner, number, revision }) === undefined, "PART_EXISTS", { number, revision });
-  const [version, design] = [ctx.newId("vers"), ctx.newId("dsgn")];
+  const version = ctx.newId("vers");
+  const design = ctx.newId("dsgn");
   const latest = ctx.get(partNumbers, { owner, number, revision: undefined });
   ctx.put(designs, design, { owner, head: version, seq: 1, current: 0, status: "PART" });
   ctx.put(designVersions, version, {
@@ -246,9 +247,9 @@ export const setBill = operation({
   run(ctx, { version, lines }) {
     requireOwnedPart(ctx, version);
     const before = ctx.get(bills, version);
-    if (before?.isUnapproved && equalBytes(encode(billLines, before.lines), encode(billLines, lines)))
+    if (before?.isUnapproved && equalBytes(encode(billLines, before.lines), encode(billLines, lines))) {
       ctx.put(bills, version, { ...before, isUnapproved: undefined, setAt: ctx.now });
-    else {
+    } else {
       check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
       storeBill(ctx, version, lines);
     }
@@ -286,7 +287,8 @@ export const correctPart = operation({
   events: [corrected],
   objects: (fields) => [fields.version],
   run(ctx, { version, reason, name, unit, hiddenName }) {
-    const [part, record] = [requireOwnedPart(ctx, version), ctx.require(designVersions, version)];
+    const part = requireOwnedPart(ctx, version);
+    const record = ctx.require(designVersions, version);
     const isUnused = record.isUnused === true;
     check(isUnused || unit === part.unit, "WRONG_STATUS", {
       reason: "the part was used, shared or mapped, so its unit is fixed",

@@ -87,8 +87,9 @@ function requireWithinCharge(charge: ReceiptCharge, amount: number): Amount {
 /** RT-5: the sum of the stated credits. `charge` is undefined if nothing can be credited. */
 export function requireCredits(charge: ReceiptCharge | undefined, lines: readonly CreditLine[]): Amount {
   const hasAmount = charge !== undefined && chargedTotal(charge.lines) > 0;
-  for (const { item, credit } of lines)
+  for (const { item, credit } of lines) {
     check((credit !== undefined) === hasAmount, "CREDIT_MISMATCH", { item });
+  }
   const total = lines.reduce((sum, it) => sum + (it.credit ?? 0), 0);
   return hasAmount ? requireWithinCharge(charge, total) : Amount.of(0);
 }

@@ -94,7 +94,8 @@ function deliverLot(ctx: Context, index: number, goods: LotQuantity) {
   check(blocks === 0, "LOT_BLOCKED", { lot: goods.lot });
   // A mark that has yet to arrive could be a block.
   check(!isPending, "RECALLS_PENDING", { lot: goods.lot });
-  const [lot, { quantity }] = [splitOff(ctx, goods.lot, goods), goods];
+  const lot = splitOff(ctx, goods.lot, goods);
+  const { quantity } = goods;
   // CO-3: goods that have left their maker cannot be reversed.
   const positions = removeFromLot(
     ctx,
@@ -164,7 +165,8 @@ export function reduceDelivery(
   as: "returned" | "offered",
   reason: string,
 ): Id<"lot"> {
-  const [company, { lot: id, quantity }] = [ctx.acting, goods];
+  const company = ctx.acting;
+  const { lot: id, quantity } = goods;
   const { index, ...outside } = ctx.require(deliveredLots, { company, lot: id });
   requirePositiveQuantity(quantity);
   check(quantity <= outside.quantity, "QUANTITY_EXCEEDED", { free: outside.quantity, quantity });
@@ -182,8 +184,9 @@ export function reduceDelivery(
   const lot = ctx.require(lots, id);
   // The link has shown the certificates to a customer that may still have the goods.
   const losesCertificates = delivery.token !== undefined && lot.certificates.length > 0;
-  if (losesCertificates)
+  if (losesCertificates) {
     ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity, unit: lot.unit } });
+  }
   // The delivered lot holds the goods only for the split, which gives the new lot its history.
   putLot(ctx, id, {
     ...lot,

@@ -34,9 +34,11 @@ export const readingsEnd = timer({
 function withParts(ctx: Context, goods: readonly Goods[]): readonly Goods[] {
   const all = [...goods];
   // The loop also visits the entries that it adds.
-  for (const { kind, id } of all)
-    if (kind === "unit" && all.length <= QUALITY_SUBJECTS_MAX)
+  for (const { kind, id } of all) {
+    if (kind === "unit" && all.length <= QUALITY_SUBJECTS_MAX) {
       all.push(...installedParts(ctx, id).map((it) => ({ kind, id: it.unit })));
+    }
+  }
   return all;
 }
 
@@ -111,8 +113,9 @@ function breachedGoods(
     "WRONG_STATUS",
     { reason: "the goods were split, used or passed on, so inspect those that you hold instead" },
   );
-  if (pendingReadings === undefined || ctx.require(recalls, pendingReadings).status !== "OPEN")
+  if (pendingReadings === undefined || ctx.require(recalls, pendingReadings).status !== "OPEN") {
     return withParts(ctx, accepted);
+  }
   // The sender may have exchanged parts since the shipment ended. A preview cannot read the source.
   const kept = ctx.get(qualitySources, pendingReadings)?.subjects ?? items.map((it) => it.goods);
   // A lot that was accepted in part was split off a kept one, so the mark spreads to it.

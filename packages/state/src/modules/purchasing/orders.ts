@@ -142,9 +142,11 @@ function checkLines(ctx: Context, order: PurchaseOrder): void {
   checkTerm(isPaidOutside || hiddenPrices === undefined, "hidden prices need payment outside the ledger");
   for (const line of lines) {
     fixUnit(ctx, line.version);
-    if (line.price === undefined)
+    if (line.price === undefined) {
       checkTerm(isPaidOutside, "payment on the ledger needs a price on every line");
-    else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
+    } else {
+      checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
+    }
   }
   check(Amount.is(committedTotal(lines)), "OVERFLOW");
 }
@@ -271,7 +273,8 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
 /** PO-2: the cost of added quantities and higher prices. A reduction offsets neither, as it also removes goods. */
 function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
   return lines.reduce((sum, line, index) => {
-    const [before, quantity] = [order.lines[index], maxDelivery(line)];
+    const before = order.lines[index];
+    const quantity = maxDelivery(line);
     const offset = before?.returned ?? 0;
     const committed = addedAmount(
       before?.price,

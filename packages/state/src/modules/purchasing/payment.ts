@@ -44,8 +44,9 @@ export function commitBuyer(
     countOutsidePayment(ctx, { currency, lines }, amount);
     return;
   }
-  if (payment.kind === "invoice")
+  if (payment.kind === "invoice") {
     countLateInterest(ctx, { debtor: buyer, currency, amount: Amount.of(amount) }, payment.terms);
+  }
   if (amount === 0) return;
   requireOwnKeyOrStaff(ctx);
   requireNoDefault(ctx, buyer);

@@ -218,8 +218,9 @@ export const receive = operation({
     }));
     const ended: Shipment = { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" };
     ctx.put(shipments, id, ended);
-    for (const [item, { receipt, ...sent }] of items.entries())
+    for (const [item, { receipt, ...sent }] of items.entries()) {
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
+    }
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
     payAskingPrice(ctx, id, { ...shipment, items }, price);
     if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts, credited);

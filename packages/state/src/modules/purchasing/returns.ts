@@ -167,7 +167,8 @@ function requireCreditableUnits(ctx: Context, shipment: Id<"ship">, returned: re
   const { items, endedAt, sender } = ctx.require(shipments, shipment);
   const charge = ctx.get(receiptCharges, shipment);
   return returned.flatMap(({ item, quantity }, at) => {
-    const [goods, line] = [items[item]?.goods, charge?.lines[item]];
+    const goods = items[item]?.goods;
+    const line = charge?.lines[item];
     if (goods?.kind !== "unit" || line === undefined || quantity === 0) return [];
     // Ownership comes first, so that a former owner cannot probe for a refund.
     const { partChanges } = requireOwnUnit(ctx, goods.id);
@@ -292,8 +293,9 @@ function creditReturn(
   const credited = charge.lines.map((it, at) => Quantity.of(it.credited + quantityOfItem(added, at)));
   // Without amounts, the quantities are the credit, so they must not repeat an earlier one.
   const lines = (items.some((it) => it.credit !== undefined) ? items : added).filter((it) => it.quantity > 0);
-  if (lines.length > 0)
+  if (lines.length > 0) {
     issueCreditNote(ctx, document, { lines, amount: requireCredits(charge, lines), credited });
+  }
 }
 
 /** RT-3, RT-4: applies the accepted part of an adjustment that has just been received. */

@@ -176,8 +176,9 @@ function lockGoods(
     line === undefined &&
     adjusts === undefined &&
     ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
-  )
+  ) {
     return lockDelivered(ctx, item);
+  }
   if (item.kind === "lot") {
     const { version, unit, status } = requireOwnLot(ctx, item.lot);
     const isAdjustable = status === "QUARANTINED" || (status === "BLOCKED" && adjusts?.purpose !== "raise");
@@ -339,8 +340,9 @@ export function sendShipment(
   openObject(ctx, sender);
   ctx.put(shipments, id, shipment);
   ctx.put(shipmentReferences, { sender, reference }, id);
-  for (const [item, it] of locked.entries())
+  for (const [item, it] of locked.entries()) {
     ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+  }
   ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
 }
 
@@ -447,19 +449,21 @@ export const takeBack = operation({
     const { sender, items } = shipment;
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
-    if (reason === undefined)
+    if (reason === undefined) {
       check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
-    else
+    } else {
       check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", {
         reason: "a carrier has the goods, so the receiver must allow this",
       });
+    }
     for (const { goods } of items) unlockGoods(ctx, goods, isSuspectShipment(shipment));
-    if (shipment.order !== undefined)
+    if (shipment.order !== undefined) {
       ctx.put(
         purchaseOrders,
         shipment.order,
         withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
       );
+    }
     closeObject(ctx, sender);
     ctx.put(shipments, id, {
       ...shipment,
@@ -493,10 +497,11 @@ export const allowReversal = operation({
 /** PO-4: quantities that were not accepted can be despatched again. */
 export function withShipmentEnded(before: PurchaseOrder, items: readonly ShipmentItem[]): PurchaseOrder {
   let order = before;
-  for (const { line, quantity, receipt } of items)
+  for (const { line, quantity, receipt } of items) {
     order = withDelivery(order, must(line, "the item's line"), {
       inTransit: -quantity,
       received: receipt?.accepted ?? 0,
     });
+  }
   return order;
 }

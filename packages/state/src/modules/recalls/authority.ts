@@ -35,7 +35,8 @@ function designOwnerOf(ctx: Context, version: Id<"vers">): Id<"acct"> {
 }
 
 function originOfLot(ctx: Context, id: Id<"lot">): Origin {
-  const [{ version }, producers] = [ctx.require(lots, id), makersOfLot(ctx, id)];
+  const { version } = ctx.require(lots, id);
+  const producers = makersOfLot(ctx, id);
   if (version === undefined) return { producers };
   return { producers: [...producers, designOwnerOf(ctx, version)], version };
 }

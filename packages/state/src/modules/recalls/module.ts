@@ -74,10 +74,11 @@ const open = operation({
     const subjects = subjectsOfSource(source);
     requireDistinct(subjects.map((it) => bytesToKey(it.id)));
     const as = requireRecallAuthority(ctx, subjects, certificates);
-    if (source.kind === "machine")
+    if (source.kind === "machine") {
       check(source.from <= source.to && source.to <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
         reason: "the period is reversed or ends in the future",
       });
+    }
     // RC-16: any maker can open a job of an open design, at no cost.
     const isEmpty = subjects.every((it) => it.kind === "job" && ctx.require(jobs, it.id).made === 0);
     const product = isEmpty ? undefined : productOf(ctx, subjects);
@@ -93,8 +94,9 @@ const open = operation({
     });
     // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
     if (product && (version || !isByOtherMaker)) applyRecall(ctx, recall, { kind: "product", id: product });
-    if (source.kind === "units")
+    if (source.kind === "units") {
       for (const unit of source.ids) emitUnitEvent(ctx, unitRecalled, { unit, recall });
+    }
   },
 });
 

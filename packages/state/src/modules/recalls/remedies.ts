@@ -110,7 +110,8 @@ export const requestRefund = operation({
   events: [refundRequested],
   objects: ({ recall, unit }) => [recall, unit],
   run(ctx, { recall, unit }) {
-    const [key, { owner }] = [{ recall, unit }, holdersOf(ctx, ctx.require(units, unit))];
+    const key = { recall, unit };
+    const { owner } = holdersOf(ctx, ctx.require(units, unit));
     requireActing(ctx, owner);
     const { issuer } = requireOpenRecall(ctx, recall);
     requireRemediable(ctx, key, "refund");
@@ -203,7 +204,8 @@ function transferReplacement(
   recall: Recall,
   partChanges = 0,
 ): void {
-  const [from, to] = [recall.issuer, ctx.acting];
+  const from = recall.issuer;
+  const to = ctx.acting;
   const unit = requireReplacement(ctx, id, recall);
   check(!equalBytes(from, to), "SAME_PARTY");
   requireSameParts(unit, partChanges);

@@ -138,8 +138,9 @@ function leaveStatus(
   { status, until }: CoreDeposit,
   ...expected: readonly CoreDeposit["status"][]
 ): void {
-  if (until === undefined || !expected.includes(status))
+  if (until === undefined || !expected.includes(status)) {
     refuse("WRONG_STATUS", { status, expected: expected.join(" or ") });
+  }
   check(ctx.now <= until, "DEADLINE_PASSED");
   ctx.cancelTimer(depositEnds, until, { deposit: id });
 }

@@ -170,8 +170,9 @@ function completeWork(
   }
   recordCondition(ctx, id, basis);
   // I-32: the label is permanent.
-  if (isSameId(unit.owner, warrantor))
+  if (isSameId(unit.owner, warrantor)) {
     ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity: 1, unit: "pcs" } });
+  }
   startWarranty(ctx, id, term, { basis, warrantor, arbiter, fee });
 }
 

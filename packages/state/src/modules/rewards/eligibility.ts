@@ -82,8 +82,9 @@ function workDoneAt(ctx: Context, reward: Reward, { work, service }: ClaimedWork
 export function requireEligibleWork(ctx: Context, reward: Reward, claimed: ClaimedWork) {
   const { work, service } = claimed;
   const rate = reward.rates.find((it) => it.activity === work.kind);
-  if (rate === undefined)
+  if (rate === undefined) {
     return refuse("WORK_NOT_ELIGIBLE", { reason: `the programme has no rate for ${work.kind}` });
+  }
   requireEligible(service === undefined || work.kind === "repair", "a service record proves only a repair");
   const { version } = work.kind === "kit" ? ctx.require(kits, work.id) : ctx.require(units, work.id);
   const { design } = ctx.require(designVersions, version);

@@ -114,8 +114,9 @@ const open = operation({
     const funder = ctx.acting;
     checkTerms(fields);
     // L-60: otherwise the budget would be held for work that nobody can record.
-    if (rates.some((it) => it.activity === "remanufacture" || it.activity === "recycling"))
+    if (rates.some((it) => it.activity === "remanufacture" || it.activity === "recycling")) {
       requireDomain(ctx, "remanufacture");
+    }
     requireDistinct(attestors.map(bytesToKey));
     for (const it of [funder, ...attestors]) requireVerified(ctx, it);
     for (const it of fields.designs) ctx.require(designs, it);

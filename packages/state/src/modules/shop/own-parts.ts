@@ -61,7 +61,9 @@ export const registerPart = operation({
     // F-13: the maker must check the file at once, and cannot challenge a wrong key.
     check(!file.isDirect, "CUSTODIANS_FIXED");
     ctx.require(currencies, currency);
-    const [version, design, fund] = [ctx.newId("vers"), ctx.newId("dsgn"), fundAccount(ctx)];
+    const version = ctx.newId("vers");
+    const design = ctx.newId("dsgn");
+    const fund = fundAccount(ctx);
     // The digest of the ciphertext is a secret salt, so holding the same file does not help to guess this.
     const digests = concatBytes(file.digest, must(file.plainDigest, "the digest of an encrypted file"));
     const contentDigest = chainDigest(ctx.chain, "unlisted-part", digests);

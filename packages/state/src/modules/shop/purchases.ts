@@ -47,12 +47,13 @@ function checkPrices(card: RateCard, terms: Terms, stated: { shipping: Amount; t
   const min = royaltiesAndKitFee(terms) + Math.ceil(minMakingPrice(card) / quantity);
   check(terms.unitPrice >= min, "PRICE_NOT_AS_CARD", { field: "unitPrice", expected: min, currency });
   const charges = chargesOf(terms);
-  for (const field of ["shipping", "tax"] as const)
+  for (const field of ["shipping", "tax"] as const) {
     check(stated[field] === charges[field], "PRICE_NOT_AS_CARD", {
       field,
       expected: charges[field],
       currency,
     });
+  }
 }
 
 export const buy = operation({

@@ -189,8 +189,9 @@ function canReadRfq(member: Member, { buyer, agreement, eligibility, bids: place
   const { id, state, now } = member;
   const self = state.get(participants, id);
   // N-167: its roles give no access, but it must be able to reveal a sealed bid.
-  if (self?.status === "SUSPENDED")
+  if (self?.status === "SUSPENDED") {
     return placed.some((it) => isAmong(member, [state.get(bids, it)?.bidder]));
+  }
   const isInvited = invited.length === 0 || isAmong(member, invited);
   return self !== undefined && isInvited && hasRole(self, "maker", now) && hasRole(self, role, now);
 }

@@ -127,9 +127,11 @@ export function extendDispute<F extends Fields>(
     "the deadline of a dispute",
   );
   ctx.setTimer<F>(timer, until, fields);
-  for (const [at, party] of [...sides, successor].entries())
-    if (party !== undefined && !includesId(sides.slice(0, at), party))
+  for (const [at, party] of [...sides, successor].entries()) {
+    if (party !== undefined && !includesId(sides.slice(0, at), party)) {
       ctx.emit(deadlineExtended, { case: dispute.case, party, successor, until });
+    }
+  }
   return true;
 }
 

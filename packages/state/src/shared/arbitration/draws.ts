@@ -189,7 +189,8 @@ export function shareDocuments(ctx: Context, documents: DrawTerms["documents"], 
     const id = ctx.get(fileDigests, { registrant: party, digest });
     const file = id && ctx.get(files, id);
     // An attached file is a design or a kit, and may have been sold since the party registered it.
-    if (id !== undefined && file?.plainDigest !== undefined && file.attachedTo === undefined)
+    if (id !== undefined && file?.plainDigest !== undefined && file.attachedTo === undefined) {
       addGrant(ctx, id, party, arbiter);
+    }
   }
 }

@@ -77,8 +77,9 @@ export function permitInputs(
     return key && ctx.get(billApprovals, key) === undefined ? { ...it, mapped: undefined } : it;
   });
   const lines = approvedLines(ctx, version).filter((it) => !it.isInstalled);
-  for (const { supply, taken } of allocate(ctx, lines, supplies, output))
+  for (const { supply, taken } of allocate(ctx, lines, supplies, output)) {
     ctx.reportGoods({ kind: "permit", effect: "consumption", id: supply.lot, quantity: taken });
+  }
 }
 
 /** The direct parts for which the lines have space. Those that were installed first have priority. */
@@ -106,8 +107,9 @@ function permitWithParts(
     const { version, children } = ctx.require(units, id);
     if (children.length === 0 || ids.length > roots.length + EXAMINED_PARTS_MAX) continue;
     const bill = ctx.get(bills, version);
-    if (bill && predates(bill, asOf) && !(bill.isUnapproved && isOwnVersion(ctx, version)))
+    if (bill && predates(bill, asOf) && !(bill.isUnapproved && isOwnVersion(ctx, version))) {
       ids.push(...partsWithin(ctx, id, bill.lines));
+    }
   }
 }
 
@@ -120,8 +122,7 @@ export function permitInstallation(ctx: Context, part: Id<"unit">, assembly: Id<
 }
 
 type Goods =
-  | { readonly kind: "lot"; readonly id: Id<"lot"> }
-  | { readonly kind: "unit"; readonly id: Id<"unit"> };
+  { readonly kind: "lot"; readonly id: Id<"lot"> } | { readonly kind: "unit"; readonly id: Id<"unit"> };
 
 /**
  * Permits the transfer of goods whose price was set at `pricedAt`. That is when their order was placed, because a

@@ -96,14 +96,16 @@ type Charge = (steps: number) => void;
 function findPath(start: FlowNode, exhausted: Set<FlowNode>) {
   const previous = new Map<FlowNode, FlowNode | undefined>([[start, undefined]]);
   let steps = 0;
-  for (const node of previous.keys())
-    for (const neighbours of [node.next, node.inflow.keys()])
+  for (const node of previous.keys()) {
+    for (const neighbours of [node.next, node.inflow.keys()]) {
       for (const it of neighbours) {
         steps++;
         if (previous.has(it) || exhausted.has(it)) continue;
         previous.set(it, node);
         if (it.filled < it.target) return { steps, path: { line: it, edges: edgesTo(it, previous) } };
       }
+    }
+  }
   for (const node of previous.keys()) exhausted.add(node);
   return { steps, path: undefined };
 }
@@ -151,26 +153,29 @@ export function matchBill<L extends BillLine, S extends Supply>(
 ): Match<L, S> {
   const items = new Map<string, FlowNode>();
   const sinks = lines.map((line) => ({ line, node: new FlowNode() }));
-  for (const { line, node } of sinks)
+  for (const { line, node } of sinks) {
     for (const key of keysOfLine(line)) {
       const item = items.get(key) ?? new FlowNode();
       item.next.push(node);
       items.set(key, item);
     }
+  }
   const sources = supplies.map((supply) => ({ supply, node: new FlowNode(), left: BigInt(supply.quantity) }));
-  for (const { supply, node } of sources)
+  for (const { supply, node } of sources) {
     node.next.push(...keysOfSupply(supply).flatMap((it) => items.get(it) ?? []));
+  }
   for (const targetOf of targets) {
     for (const { line, node } of sinks) node.target = targetOf(line);
     const exhausted = new Set<FlowNode>();
     let pathsLeft = PATHS_PER_NODE_MAX * (lines.length + supplies.length);
-    for (const source of sources)
+    for (const source of sources) {
       for (; source.left > 0n && pathsLeft > 0; pathsLeft--) {
         const { path, steps } = findPath(source.node, exhausted);
         charge?.(steps);
         if (path === undefined) break;
         source.left -= send(path.edges, path.line, source.left);
       }
+    }
   }
   return {
     lines: sinks.map(({ line, node }) => ({ line, filled: node.filled })),

@@ -8,8 +8,7 @@ import { batches, lots } from "../../records/materials.ts";
 import { holdersOf, units } from "../../records/units.ts";
 
 type Goods =
-  | { readonly kind: "lot"; readonly id: Id<"lot"> }
-  | { readonly kind: "unit"; readonly id: Id<"unit"> };
+  { readonly kind: "lot"; readonly id: Id<"lot"> } | { readonly kind: "unit"; readonly id: Id<"unit"> };
 
 function originOf(ctx: Context, goods: Goods) {
   if (goods.kind === "unit") {
@@ -32,8 +31,9 @@ function hasDeviation(ctx: Context, key: OutputKey): boolean {
 /** An import has no mass balance, and can be the same goods as `source`. The reason stays private to its maker. */
 export function inheritDeviation(ctx: Context, source: Id<"lot">, imported: Id<"lot">): void {
   const { batch } = ctx.require(lots, source);
-  if (batch !== undefined && ctx.require(batches, batch).hasDeviation)
+  if (batch !== undefined && ctx.require(batches, batch).hasDeviation) {
     ctx.put(batches, imported, { ...ctx.require(batches, imported), hasDeviation: true });
+  }
 }
 
 export function recordCertification(ctx: Context, goods: Goods): void {

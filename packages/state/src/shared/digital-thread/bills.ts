@@ -22,6 +22,7 @@ export function isComplete(ctx: Pick<Context, "get" | "require">, id: Id<"unit">
  * top one, and still know that every level is complete.
  */
 export function requireCompletePart(ctx: Context, part: Id<"unit">, assembly: Unit): void {
-  if (ctx.get(bills, assembly.version)?.lines.some((it) => it.isInstalled))
+  if (ctx.get(bills, assembly.version)?.lines.some((it) => it.isInstalled)) {
     check(isComplete(ctx, part), "SUBASSEMBLY_INCOMPLETE");
+  }
 }

@@ -34,8 +34,9 @@ export function challengeHandle(chain: ChainHasher, txid: Digest): Digest {
 /** U-25: whether the readers of the assembly's details may learn the part's id, and so its maker. */
 export function showsPart(ctx: Context, assembly: Unit, { passport, maker }: Unit): boolean {
   // The maker still reads the details after a sale, and must not learn its customer's other suppliers.
-  if (assembly.passport === "restricted" && assembly.owner && equalBytes(assembly.owner, assembly.maker))
+  if (assembly.passport === "restricted" && assembly.owner && equalBytes(assembly.owner, assembly.maker)) {
     return true;
+  }
   return (
     passport === "open" && (equalBytes(maker, assembly.maker) || ctx.get(namingConsents, maker) === true)
   );
@@ -69,8 +70,9 @@ export function problemsOf(ctx: Context, id: Id<"unit">, unit: Unit): readonly P
   ];
   if (flag !== "none") found.push(flag === "stolen" ? "FLAGGED_STOLEN" : "FLAGGED_LOST");
   if (unit.quality === "FAIL" || unit.isReworked) found.push("INSPECTION_FAILED");
-  if (compromisedSeal !== undefined)
+  if (compromisedSeal !== undefined) {
     found.push(compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED");
+  }
   if (unsealedSlots.length > 0) found.push("SEAL_REMOVED");
   else if (slots.length === 0) found.push("NO_SEAL");
   return PART_PROBLEMS.filter((it) => found.includes(it));

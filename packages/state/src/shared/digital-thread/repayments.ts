@@ -39,6 +39,7 @@ export function hasRefundSince(ctx: Context, unit: Id<"unit">, time: Nanos): boo
 
 /** For a refund to a claimant that may no longer own the unit. */
 export function requireNoReturnSince(ctx: Context, unit: Id<"unit">, time: Nanos): void {
-  for (const id of withAssemblies(ctx, unit))
+  for (const id of withAssemblies(ctx, unit)) {
     check((ctx.get(unitRepayments, id)?.returnedAt ?? 0n) < time, "ALREADY_REPAID", { unit });
+  }
 }

@@ -33,6 +33,7 @@ export function withdrawSealWarning(ctx: Context, id: Id<"seal">): void {
   const unit = must(seal.unit, "the unit of a bound seal");
   ctx.put(seals, id, { ...seal, notice: undefined });
   if (seal.status !== "RETIRED") retireSeal(ctx, id);
-  if (isSameId(ctx.require(units, unit).compromisedSeal?.seal, id))
+  if (isSameId(ctx.require(units, unit).compromisedSeal?.seal, id)) {
     changeUnit(ctx, unit, { compromisedSeal: undefined });
+  }
 }

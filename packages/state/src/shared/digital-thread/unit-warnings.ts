@@ -38,8 +38,9 @@ export function isAffected(
 /** U-4: whether the unit, its batch or one of its parts has failed an inspection, and has not passed one since. */
 export function hasFailedInspection(state: StateView, unit: KnownUnit): boolean {
   if (unit === undefined) return false;
-  if (unit.quality === "FAIL" || unit.isReworked || unit.partProblems.includes("INSPECTION_FAILED"))
+  if (unit.quality === "FAIL" || unit.isReworked || unit.partProblems.includes("INSPECTION_FAILED")) {
     return true;
+  }
   // The mark of the batch's failure may not have arrived yet.
   return unit.batch !== undefined && state.get(batches, unit.batch)?.verdict === "FAIL";
 }

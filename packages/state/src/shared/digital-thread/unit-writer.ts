@@ -41,10 +41,11 @@ export function emitUnitEvent<const F extends Fields>(
   ctx.put(units, fields.unit, { ...unit, head, seq });
   // Every change of a seal's status is followed by its event.
   if (unit.parent !== undefined && event.name.startsWith("seal.")) reportProblems(ctx, fields.unit);
-  if (unit.passport === "restricted" && [...CHALLENGE_EVENTS, "seal.activated"].includes(event.name))
+  if (unit.passport === "restricted" && [...CHALLENGE_EVENTS, "seal.activated"].includes(event.name)) {
     changeUnit(ctx, fields.unit, {
       lastChallenge: { height, time, handle: challengeHandle(ctx.chain, cause) },
     });
+  }
 }
 
 /** U-24: updates the part's entry in its assembly. `changeUnit` continues with the next assembly above. */
@@ -54,17 +55,19 @@ function reportProblems(ctx: Context, id: Id<"unit">): void {
   const problems = problemsOf(ctx, id, part);
   const { children } = ctx.require(units, part.parent);
   const stale = children.find((it) => it.slot === part.slot && it.problems.join() !== problems.join());
-  if (stale !== undefined)
+  if (stale !== undefined) {
     changeUnit(ctx, part.parent, {
       children: children.map((it) => (it === stale ? { ...it, problems } : it)),
     });
+  }
 }
 
 /** BM-2: a passport shows the result, because its reader can see neither the bill nor every part. */
 function compareWithBill(ctx: Context, id: Id<"unit">): void {
   const unit = ctx.require(units, id);
-  if (unit.matchesBill !== undefined && unit.matchesBill !== isComplete(ctx, id))
+  if (unit.matchesBill !== undefined && unit.matchesBill !== isComplete(ctx, id)) {
     changeUnit(ctx, id, { matchesBill: !unit.matchesBill });
+  }
 }
 
 type Change = Partial<Omit<Unit, "head" | "seq">>;
@@ -77,22 +80,25 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if (after.isRoyaltyUnpaid && after.royalty !== "DUE") after.isRoyaltyUnpaid = undefined;
   const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
   const isDeparture = formerOwner !== undefined && before.status === "LIVE";
-  if ("children" in change)
+  if ("children" in change) {
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
     );
+  }
   ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
   if (isDeparture) ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
   // Q-5: the maker's assessors count under every owner. Its parts can have other makers.
-  if (formerOwner !== undefined && (!isSameId(formerOwner, before.maker) || before.children.length > 0))
+  if (formerOwner !== undefined && (!isSameId(formerOwner, before.maker) || before.children.length > 0)) {
     recordFormerOwner(ctx, id, formerOwner);
+  }
   const hasOtherParts = after.children.length !== before.children.length;
   if (hasOtherParts) compareWithBill(ctx, id);
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
-  if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
+  if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change))) {
     publishAssembly(ctx, id);
+  }
   if (["flag", "children", "quality", "compromisedSeal"].some((it) => it in change)) reportProblems(ctx, id);
 }
 

@@ -57,8 +57,9 @@ function remainingWarranties(
  */
 function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos | undefined) {
   const plan = ctx.get(servicePlans, version);
-  if (plan?.warranty === undefined || committedAt === undefined || committedAt < plan.declaredAt)
+  if (plan?.warranty === undefined || committedAt === undefined || committedAt < plan.declaredAt) {
     return undefined;
+  }
   const { currency } = ctx.require(designVersions, version);
   return {
     term: boundedTerm(plan.warranty),
@@ -102,6 +103,7 @@ export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit
   const original = originalTermsOf(ctx, terms.version, committedAt < placedAt ? committedAt : placedAt);
   if (original === undefined) return;
   const { term, fee } = original;
-  for (const id of ids)
+  for (const id of ids) {
     startWarranty(ctx, id, term, { basis: "original", warrantor: terms.maker, arbiter: terms.arbiter, fee });
+  }
 }

@@ -18,8 +18,9 @@ export const granted = event("file.granted", 1104, grantFields, either(named("gr
 /** Makes `kept` the file's list of grantees, and deletes the grants of all others. */
 export function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"acct">[]): void {
   const before = ctx.get(fileGrantees, file);
-  for (const grantee of before ?? [])
+  for (const grantee of before ?? []) {
     if (!includesId(kept, grantee)) ctx.remove(fileGrants, { file, grantee });
+  }
   if (kept.length > 0) ctx.put(fileGrantees, file, kept);
   else if (before !== undefined) ctx.remove(fileGrantees, file);
 }

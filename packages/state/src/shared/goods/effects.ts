@@ -154,18 +154,23 @@ function hasSameSources(ctx: Context, { batch, programme, parents, transferred }
 
 /** The companies that sent the lot's goods or, for new goods, the owner. A lot of unknown origin stands for itself. */
 function sourcesOf(ctx: Context, id: Id<"lot">): ReadonlySet<string> {
-  const [sources, ids] = [new Set<string>(), [id]];
+  const sources = new Set<string>();
+  const ids = [id];
   // The loop also visits the entries that it adds.
   for (const it of ids) {
     const lot = ctx.get(lots, it);
     // A preview cannot read a sender's lot.
     if (lot === undefined) continue;
     const { owner, parents, recycledFrom } = lot;
-    if (!isSameId(owner, ctx.acting)) sources.add(bytesToKey(owner));
-    else if (parents.length === 0)
+    if (!isSameId(owner, ctx.acting)) {
+      sources.add(bytesToKey(owner));
+    } else if (parents.length === 0) {
       sources.add(bytesToKey(recycledFrom || ctx.get(foundStock, it) ? it : owner));
-    else if (ids.length + parents.length > SOURCE_LOTS_MAX) sources.add(bytesToKey(it));
-    else ids.push(...parents);
+    } else if (ids.length + parents.length > SOURCE_LOTS_MAX) {
+      sources.add(bytesToKey(it));
+    } else {
+      ids.push(...parents);
+    }
   }
   return sources;
 }
@@ -194,7 +199,8 @@ function effectsOnUnits(ctx: Context, writes: readonly Write<Id<"unit">, Unit>[]
 }
 
 function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsEffectName[] {
-  const [from, to] = [holdersOf(ctx, before), holdersOf(ctx, after)];
+  const from = holdersOf(ctx, before);
+  const to = holdersOf(ctx, after);
   if (!includesId([from.owner, from.custodian], ctx.acting)) return [];
   const loses = (right: "owner" | "custodian") =>
     isSameId(from[right], ctx.acting) && !isSameId(to[right], ctx.acting);
@@ -209,13 +215,15 @@ function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsE
   if (isPromised || loses("owner") || loses("custodian")) effects.push("transfer");
   if (gains("parent")) effects.push("consumption");
   // J-6: a test unit has no value.
-  if (after.status !== before.status && ["SCRAPPED", "RETIRED"].includes(after.status))
+  if (after.status !== before.status && ["SCRAPPED", "RETIRED"].includes(after.status)) {
     return after.isTest ? effects : [...effects, "writeOff"];
+  }
   const isFlagged = after.flag !== before.flag && after.flag !== "none";
   // A first verdict is part of making the unit.
   const losesPass = before.quality === "PASS" && after.quality === "FAIL";
   if (isFlagged || losesPass) effects.push("warning");
-  if (gains("hasDeviation") || after.unsealedSlots.length > before.unsealedSlots.length)
+  if (gains("hasDeviation") || after.unsealedSlots.length > before.unsealedSlots.length) {
     effects.push("downgrade");
+  }
   return effects;
 }

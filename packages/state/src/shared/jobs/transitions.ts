@@ -125,8 +125,9 @@ export function endJob(
   const { licence, royaltyHold, made, scrapped } = job;
   for (const { lot, reserved } of job.lots) releaseLot(ctx, { lot, quantity: reserved });
   const unused = job.quantity - made - orderQuota;
-  if (licence !== undefined && unused > 0)
+  if (licence !== undefined && unused > 0) {
     releaseQuota(ctx, licence, { units: unused, test: job.type === "test" });
+  }
   // An emptied hold has already been deleted.
   if (royaltyHold !== undefined && ctx.get(holds, royaltyHold) !== undefined) releaseHold(ctx, royaltyHold);
   for (const unit of job.tested) if (ctx.require(units, unit).status !== "SCRAPPED") voidUnit(ctx, unit);

@@ -69,7 +69,8 @@ export function restoreToStock(
   from: "consumed" | "lost",
   job?: Id<"job">,
 ): Id<"lot"> {
-  const [source, owner] = [ctx.require(lots, id), ctx.acting];
+  const source = ctx.require(lots, id);
+  const owner = ctx.acting;
   const moved = addQuantities(source.moved, quantity);
   putLot(ctx, id, { ...source, [from]: Quantity.of(source[from] - quantity), moved });
   const into = addLot(ctx, quantity, {
@@ -109,8 +110,9 @@ function lastFailedSplit(ctx: Context, lot: Id<"lot">, splits = 0): Id<"lot"> | 
 /** QU-2: an inspected lot has no mark of its own if its failed goods have moved to a new lot. */
 export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
   const failed = lastFailedSplit(ctx, source);
-  if (failed !== undefined)
+  if (failed !== undefined) {
     link(ctx, "mayContainNow", { kind: "lot", id: failed }, { kind: "lot", id: into });
+  }
   // PC-9: a failure changes the labels only of the pieces that were in stock.
   if (hasMarks(ctx, { kind: "lot", id: into })) showLotOnLabels(ctx, into, ctx.acting);
 }

@@ -138,13 +138,15 @@ export class PieceTree {
     this.serials = serials;
     this.secrets = deriveSecrets(hasher, seed, 0, serials.length);
     const pairs = new Uint8Array(serials.length * PAIR_BYTES);
-    for (const [at, serial] of serials.entries())
+    for (const [at, serial] of serials.entries()) {
       writeLeaf(hasher, pairs, at, { secret: this.secretAt(at), serial });
+    }
     let level = hasher.sha256Pairs(pairs);
     for (let depth = 0; depth < PIECE_TREE_DEPTH; depth++) {
       // The padding looks like any other sibling, so that a proof does not show the size of the batch.
-      if (level.length % PAIR_BYTES !== 0)
+      if (level.length % PAIR_BYTES !== 0) {
         level = concatBytes(level, derive(hasher, "padding", seed, u32ToBytes(depth)));
+      }
       this.levels.push(level);
       level = hasher.sha256Pairs(level);
     }
@@ -155,7 +157,8 @@ export class PieceTree {
   slice(first: number, last: number): PieceSlice {
     const siblings: Digest[] = [];
     for (const [depth, level] of this.levels.entries()) {
-      const [left, right] = [first >> depth, last >> depth];
+      const left = first >> depth;
+      const right = last >> depth;
       if (left % 2 === 1) siblings.push(digestAt(level, left - 1));
       if (right % 2 === 0) siblings.push(digestAt(level, right + 1));
     }

@@ -78,12 +78,13 @@ export function serialiseBatch(
   const positions = [{ first: 0, last: count - 1 }];
   movePieces(ctx, batch, positions, batch);
   // PC-9: a client cannot derive a page's key, so an absent page would prove nothing.
-  for (let first = 0; first < count; first += PAGE_PIECES)
+  for (let first = 0; first < count; first += PAGE_PIECES) {
     ctx.put(piecePages, piecePageKey(ctx.chain.hasher, pieces.seed, batch, first), {
       batch,
       first,
       root: undefined,
     });
+  }
   return positions;
 }
 
@@ -116,10 +117,11 @@ function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern,
   for (const { base, key, range } of serialPages(ctx.acting, version, pattern, count)) {
     const used = ctx.get(usedSerials, key) ?? [];
     const overlap = used.find((it) => overlaps(it, range));
-    if (overlap !== undefined)
+    if (overlap !== undefined) {
       refuse("DUPLICATE", {
         serial: patternSerial(pattern, base + Math.max(overlap.first, range.first) - pattern.start),
       });
+    }
     ctx.put(usedSerials, key, unitePositions(used, [range]));
   }
 }
@@ -151,8 +153,9 @@ export function isSerialFree(
 export function claimUnitSerial(ctx: Context, maker: Id<"acct">, version: Id<"vers">, serial: string): void {
   check(isSerialFree(ctx, maker, version, serial), "DUPLICATE", { serial });
   const page = pageOfSerial(maker, version, serial);
-  if (page !== undefined)
+  if (page !== undefined) {
     ctx.put(usedSerials, page.key, unitePositions(ctx.get(usedSerials, page.key) ?? [], [page.range]));
+  }
 }
 
 /** CO-6: frees the batch's pattern. If a page is full the numbers stay used, so that no limit prevents a reversal. */
@@ -221,8 +224,8 @@ export function movePieces(
 ): void {
   if (batch === undefined || positions === undefined) return;
   const { count } = ctx.require(pieceSeeds, batch);
-  for (const range of positions)
-    for (let first = range.first; first <= range.last; ) {
+  for (const range of positions) {
+    for (let first = range.first; first <= range.last;) {
       const pageEnd = Math.min(count, pageStart(first) + PAGE_PIECES);
       const end = Math.min(pageEnd, range.last + 1);
       const key = { batch, first: pageStart(first) };
@@ -230,6 +233,7 @@ export function movePieces(
       ctx.put(piecePlaces, key, overwrite(before, { first, lot, status }, end, pageEnd));
       first = end;
     }
+  }
 }
 
 /** Gives `place` to the positions from its first up to, but not including, `end`. */

@@ -117,12 +117,14 @@ export function addLot(
 ): Id<"lot"> {
   openObject(ctx, attributes.owner);
   ctx.put(lotProducers, lot, producers);
-  if (attributes.batch === undefined && attributes.parents.length > 0)
+  if (attributes.batch === undefined && attributes.parents.length > 0) {
     inheritMakers(ctx, lot, attributes.parents, producers);
+  }
   if (attributes.positions !== undefined) {
     ctx.put(initialPositions, lot, attributes.positions);
-    if (attributes.parents.some((id) => ctx.get(returnedPieces, { kind: "lot", id })))
+    if (attributes.parents.some((id) => ctx.get(returnedPieces, { kind: "lot", id }))) {
       ctx.put(returnedPieces, { kind: "lot", id: lot }, true);
+    }
     const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);
     if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
   }

@@ -70,7 +70,8 @@ function isOwnUnchanged(ctx: Context, { recall, company }: Failure, id: Id<"lot"
 
 /** Whether the company has owned the unit since the failure, or has made an assembly that contains it. */
 function isOwnUnit(ctx: Context, id: Id<"unit">, failure: Failure): boolean {
-  const [{ owner, parent }, { company, openedAt }] = [ctx.require(units, id), failure];
+  const { owner, parent } = ctx.require(units, id);
+  const { company, openedAt } = failure;
   if ((ctx.get(unitDepartures, { unit: id, owner: company }) ?? 0n) >= openedAt) return true;
   if (parent === undefined) return isSameId(owner, company);
   return equalBytes(ctx.require(units, parent).maker, company) || isOwnUnit(ctx, parent, failure);
@@ -127,8 +128,9 @@ export function reachOfFailure(ctx: Context, recall: Id<"rcll">, from: RecallSub
 
   const isInspected = equalBytes(inspected.lot, from.id);
   // The lot to which the goods moved has a task of its own. Marking it again would undo the owner's decision.
-  if (isInspected && index >= inspected.links)
+  if (isInspected && index >= inspected.links) {
     return subjects.some((it) => equalBytes(it.id, from.id)) ? "target" : "nothing";
+  }
 
   const failure = { recall, company, openedAt };
   const isUnchanged = isOwnUnchanged(ctx, failure, from.id, ctx.require(lots, inspected.lot));

@@ -23,12 +23,13 @@ import { acknowledgeMarks, requireUsableLot } from "./usable-lots.ts";
 
 /** A unit first takes the marks of its version that have not reached it. */
 function inheritMarks(ctx: Context, from: RecallSubject, across: ForwardLink): readonly RecallMark[] {
-  if (from.kind === "unit")
+  if (from.kind === "unit") {
     copyMarks(
       ctx,
       { kind: "version", id: ctx.require(units, from.id).version },
       { kind: "contains", to: from },
     );
+  }
   return copyMarks(ctx, from, across);
 }
 
@@ -79,7 +80,8 @@ export function isClosedTo(
   isFromAmendment: boolean,
 ): boolean {
   if (kind !== "mayContainNow" || to.kind !== "lot") return false;
-  const [{ since }, { registeredAt }] = [ctx.require(spreadProgress, recall), ctx.require(lots, to.id)];
+  const { since } = ctx.require(spreadProgress, recall);
+  const { registeredAt } = ctx.require(lots, to.id);
   // CO-8: the inputs that an amendment returns never met the lots that it adds.
   return isFromAmendment ? since >= registeredAt : since > registeredAt;
 }
@@ -97,8 +99,9 @@ export function linkGoods(ctx: Context, inputs: readonly RecallSubject[], to: Re
   // The order is that of the inputs and their marks, so it is deterministic.
   for (const copies of Map.groupBy(marks, (it) => bytesToKey(it.recall)).values()) {
     const decision = copies.map((it) => it.decision).reduce(commonDecision);
-    if (to.kind === "lot" || isResolved(decision))
+    if (to.kind === "lot" || isResolved(decision)) {
       setDecision(ctx, must(copies[0], "a mark").recall, to, decision);
+    }
   }
 }
 

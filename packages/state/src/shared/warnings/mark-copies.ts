@@ -104,8 +104,9 @@ function warnOfBlock(
   ctx.put(blockWarnings, key, warning);
   // CO-2: the warning continues the block's spreading, so it must reach the inputs that have returned meanwhile.
   const progress = payer === undefined ? ctx.get(spreadProgress, warning) : undefined;
-  if (progress !== undefined)
+  if (progress !== undefined) {
     ctx.put(spreadProgress, warning, { ...progress, since: ctx.require(spreadProgress, block).since });
+  }
 }
 
 function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {
@@ -173,8 +174,9 @@ export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink):
 /** RC-3: a mark that arrives during a reservation has `mayContain`. Call this when the job consumes the lot. */
 export function confirmMarks(ctx: Context, lot: Id<"lot">, id: Id<"job">): void {
   const job = { kind: "job", id } as const;
-  for (const { recall, mayContain } of marksOf(ctx, { kind: "lot", id: lot }, marksToCopy(ctx)))
+  for (const { recall, mayContain } of marksOf(ctx, { kind: "lot", id: lot }, marksToCopy(ctx))) {
     if (!mayContain && markOf(ctx, recall, job)?.mayContain) setMayContain(ctx, recall, job, false);
+  }
 }
 
 /** CO-2: whether the link is a final copy that is older than the notice. */
@@ -215,7 +217,7 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
 
 /** RC-2: a new owner could not read the earlier events of these marks. */
 export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acct">): void {
-  for (const mark of marksOf(ctx, subject, marksToCopy(ctx)))
+  for (const mark of marksOf(ctx, subject, marksToCopy(ctx))) {
     ctx.emit(markAdded, {
       recall: mark.recall,
       isInPart: mark.isInPart,
@@ -224,4 +226,5 @@ export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acc
       owner,
       custodian: undefined,
     });
+  }
 }

@@ -111,8 +111,9 @@ export function reopenMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubj
   const counts = countsOf(ctx, subject);
   ctx.put(recallCounts, subject, { ...counts, added: counts.added + 1 });
   const holders = holdersOfSubject(ctx, subject);
-  if (holders !== undefined)
+  if (holders !== undefined) {
     ctx.emit(markAdded, { recall, subject, ...holders, isInPart: false, cause: "failure" });
+  }
   return true;
 }
 
@@ -121,8 +122,9 @@ function reportMark(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubjec
   if (
     kind === "lot" ||
     (kind === "unit" && !isMarked(ctx, recall, { kind: "version", id: ctx.require(units, id).version }))
-  )
+  ) {
     ctx.reportGoods({ kind: "mark", id });
+  }
 }
 
 function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInPart: boolean): boolean {

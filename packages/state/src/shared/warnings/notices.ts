@@ -57,8 +57,9 @@ const DEBT_LIMIT = { level: DAY, interval: HOUR, wasted: 16 } as const;
 function recordWarnedLot(ctx: Context, lot: Id<"lot">): void {
   // A preview cannot read a lot that has been sold.
   const { batch, owner } = ctx.get(lots, lot) ?? {};
-  if (batch === undefined || equalBytes(batch, lot) || !isSameId(ctx.require(batches, batch).maker, owner))
+  if (batch === undefined || equalBytes(batch, lot) || !isSameId(ctx.require(batches, batch).maker, owner)) {
     return;
+  }
   const others = withoutId(ctx.get(warnedLots, batch) ?? [], lot).filter(
     (id) => countsOf(ctx, { kind: "lot", id }).open > 0,
   );
@@ -128,9 +129,11 @@ export function countOpening(ctx: Context, issuer: Id<"acct">): void {
 
 /** RC-12: counts a notice that is withdrawn, or waits at its source. Other parties control the remaining causes. */
 function countWastedNotice(ctx: Context, recall: Id<"rcll">): void {
-  const [{ cause }, issuer] = [ctx.require(recalls, recall), originatorOf(ctx, recall)];
-  if ((cause === "recall" || cause === "block" || cause === "failure") && isInDebt(ctx, issuer))
+  const { cause } = ctx.require(recalls, recall);
+  const issuer = originatorOf(ctx, recall);
+  if ((cause === "recall" || cause === "block" || cause === "failure") && isInDebt(ctx, issuer)) {
     changeQueue(ctx, issuer, { wastedInDebt: (queueOf(ctx, issuer).wastedInDebt ?? 0) + 1 });
+  }
 }
 
 /** QU-2: the owner's earlier jobs and splits are linked from the inspected lot, which may have no mark. */
@@ -139,8 +142,9 @@ function followInspectedLot(
   recall: Id<"rcll">,
   { subjects, inspected }: Pick<QualitySource, "subjects" | "inspected">,
 ): void {
-  if (inspected !== undefined && !subjects.some((it) => equalBytes(it.id, inspected.lot)))
+  if (inspected !== undefined && !subjects.some((it) => equalBytes(it.id, inspected.lot))) {
     followLater(ctx, recall, { kind: "lot", id: inspected.lot });
+  }
 }
 
 const QUALITY_REASONS = {
@@ -191,10 +195,11 @@ export function openRecall(
   const recall = addNotice(ctx, issuer, { ...notice, issuer });
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
-  for (const subject of subjectsOfSource(source))
+  for (const subject of subjectsOfSource(source)) {
     check(!isAtMarkLimit(ctx, recall, subject), "RECALL_LIMIT", {
       reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
     });
+  }
   spreadFromSource(ctx, recall, source);
   return recall;
 }
@@ -204,8 +209,9 @@ export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | und
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
   countWastedNotice(ctx, recall);
-  if (!isQualityCause(ctx.require(recalls, recall).cause))
+  if (!isQualityCause(ctx.require(recalls, recall).cause)) {
     return spreadFromSource(ctx, recall, ctx.require(recallSources, recall));
+  }
   // A preview cannot read the source.
   const { subjects = [], inspected } = ctx.get(qualitySources, recall) ?? {};
   spreadFrom(ctx, recall, subjects);
@@ -216,13 +222,16 @@ export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | und
 /** RC-19: without its marks, a failed batch could be sold with no warning although no job can use it. */
 function clearVerdict(ctx: Context, failure: Id<"rcll">, id: Id<"lot">): void {
   const batch = ctx.get(batches, id);
-  if (batch?.failure !== undefined && equalBytes(batch.failure, failure))
+  if (batch?.failure !== undefined && equalBytes(batch.failure, failure)) {
     ctx.put(batches, id, { ...batch, verdict: "NONE", failure: undefined });
+  }
 }
 
 function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {
-  const [{ issuer, as }, source] = [ctx.require(recalls, recall), ctx.require(recallSources, recall)];
-  const [{ maker, status }, period] = [ctx.require(jobs, job), ctx.get(jobPeriods, job)];
+  const { issuer, as } = ctx.require(recalls, recall);
+  const source = ctx.require(recallSources, recall);
+  const { maker, status } = ctx.require(jobs, job);
+  const period = ctx.get(jobPeriods, job);
   // Buying a used machine gives no right to recall what its previous owner made.
   if (as === "producer" && !equalBytes(issuer, maker)) return false;
   if (source.kind !== "machine" || period === undefined) return false;
@@ -255,15 +264,17 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   if (isOpen && isClosedTo(ctx, recall, link, isFromAmendment)) return;
   if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
-  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
+  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id)) {
     return;
+  }
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
   const isNew =
     (from.kind === "version" && to.kind === "job") ||
     passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
   // PC-9: none of the earlier lots of returned pieces gets this mark, or the warning that replaces a block.
-  if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot")
+  if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot") {
     showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
+  }
   const isNewlyRecycled = cause === "failure" && passRecycling(ctx, recall, from, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   const isIncomplete = isNewlyRecycled || to.kind === "unit";
@@ -272,14 +283,17 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
 
 /** RC-30: the jobs can have several products, and the issuer may write only on the pages of its own. */
 function markOwnProduct(ctx: Context, recall: Id<"rcll">, job: Id<"job">): void {
-  const [{ issuer, status }, { version, made }] = [ctx.require(recalls, recall), ctx.require(jobs, job)];
+  const { issuer, status } = ctx.require(recalls, recall);
+  const { version, made } = ctx.require(jobs, job);
   const { owner } = ctx.require(designs, ctx.require(designVersions, version).design);
-  if (status !== "OPEN" || (made > 0 && equalBytes(owner, issuer)))
+  if (status !== "OPEN" || (made > 0 && equalBytes(owner, issuer))) {
     applyRecall(ctx, recall, { kind: "product", id: version });
+  }
 }
 
 function advanceJobs(ctx: Context, task: Extract<SpreadTask, { kind: "jobs" }>): number {
-  const [{ recall }, left] = [task, Math.max(0, task.left - TURN_STEPS_MAX)];
+  const { recall } = task;
+  const left = Math.max(0, task.left - TURN_STEPS_MAX);
   const source = ctx.require(recallSources, recall);
   assert(source.kind === "jobs", "the task belongs to a recall of jobs");
   for (const id of source.ids.slice(left, task.left)) {

@@ -22,9 +22,11 @@ const LABEL_COST_MAX = 500;
 /** The first position of each page that has some of the positions, in ascending order. */
 function pagesOf(positions: Positions): readonly number[] {
   const pages: number[] = [];
-  for (const { first, last } of positions)
-    for (let page = pageStart(first); page <= last; page += PAGE_PIECES)
+  for (const { first, last } of positions) {
+    for (let page = pageStart(first); page <= last; page += PAGE_PIECES) {
       if (pages.at(-1) !== page) pages.push(page);
+    }
+  }
   return pages;
 }
 
@@ -42,12 +44,15 @@ function changePage(
   ctx.chargeSteps(PAGE_PIECES + positions.length);
   const before = expandRuns(ctx.get(pieceLabels, key) ?? [{ first, lot: batch, depth: 0, isVoid: false }]);
   const after = [...before];
-  for (const range of positions)
-    for (let at = Math.max(0, range.first - first); at < PAGE_PIECES && first + at <= range.last; at++)
+  for (const range of positions) {
+    for (let at = Math.max(0, range.first - first); at < PAGE_PIECES && first + at <= range.last; at++) {
       after[at] = change(must(before[at], "a label"));
+    }
+  }
   if (after.every((it, at) => isSameState(it, before[at]))) return;
   const runs = after.filter((it, at) => !isSameState(it, after[at - 1]));
-  const [{ hasher }, { seed }] = [ctx.chain, ctx.require(pieceSeeds, batch)];
+  const { hasher } = ctx.chain;
+  const { seed } = ctx.require(pieceSeeds, batch);
   ctx.put(pieceLabels, key, runs);
   ctx.put(piecePages, piecePageKey(hasher, seed, batch, first), {
     ...key,
@@ -56,19 +61,22 @@ function changePage(
 }
 
 export function voidLabels(ctx: Context, batch: Id<"lot">, positions: Positions): void {
-  for (const first of pagesOf(positions))
+  for (const first of pagesOf(positions)) {
     changePage(ctx, { batch, first }, positions, (it) => ({ ...it, isVoid: true }));
+  }
 }
 
 /** CO-14: the labels keep their warnings. */
 export function restoreLabels(ctx: Context, batch: Id<"lot">, positions: Positions): void {
-  for (const first of pagesOf(positions))
+  for (const first of pagesOf(positions)) {
     changePage(ctx, { batch, first }, positions, (it) => ({ ...it, isVoid: false }));
+  }
 }
 
 /** A piece's later lots inherit the marks of its earlier ones, so a label needs only the latest. */
 function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number, pieces?: Positions): void {
-  const [positions, depth] = [pieces ?? ctx.require(initialPositions, lot), ctx.require(lotDepths, lot)];
+  const positions = pieces ?? ctx.require(initialPositions, lot);
+  const depth = ctx.require(lotDepths, lot);
   const batch = must(ctx.require(lots, lot).batch, "the batch of a serialised lot");
   const first = must(pagesOf(positions)[index], "a page of the lot");
   changePage(ctx, { batch, first }, positions, (it) => (it.depth < depth ? { ...it, lot, depth } : it));

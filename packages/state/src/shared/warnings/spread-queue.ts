@@ -46,8 +46,9 @@ function chargeInBulk(
   steps: number,
 ): void {
   const charges = Math.ceil((before + steps) / STEPS_PER_CHARGE) - Math.ceil(before / STEPS_PER_CHARGE);
-  if (charges > 0)
+  if (charges > 0) {
     chargeBudget(ctx, companyBudgetOf(ctx, account, by), charges * STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
+  }
 }
 
 const EMPTY_QUEUE: SpreadQueue = {
@@ -135,12 +136,14 @@ export function countRecallTask(ctx: Context, task: RecallTask, by: 1 | -1): voi
   const { recall } = task;
   const before = ctx.get(spreadProgress, recall) ?? { tasks: 0, ownTasks: 0, steps: 0, since: ctx.now };
   const ownChange = payerOfTask(task) === undefined ? by : 0;
-  const [tasks, ownTasks] = [before.tasks + by, before.ownTasks + ownChange];
+  const tasks = before.tasks + by;
+  const ownTasks = before.ownTasks + ownChange;
   const steps = before.steps + (ownChange > 0 ? task.left : 0);
   if (tasks > 0) ctx.put(spreadProgress, recall, { ...before, tasks, ownTasks, steps });
   else ctx.remove(spreadProgress, recall);
-  if (before.tasks === 0 || tasks === 0)
+  if (before.tasks === 0 || tasks === 0) {
     ctx.put(recalls, recall, { ...ctx.require(recalls, recall), isSpreading: tasks > 0 });
+  }
   if (ownChange === 0 || (before.ownTasks > 0 && ownTasks > 0)) return;
   const originator = originatorOf(ctx, recall);
   changeQueue(ctx, originator, { spreading: queueOf(ctx, originator).spreading + by });
@@ -148,11 +151,13 @@ export function countRecallTask(ctx: Context, task: RecallTask, by: 1 | -1): voi
 
 function chargeRecallTask(ctx: Context, issuer: Id<"acct">, task: RecallTask): void {
   const payer = payerOfTask(task);
-  if (payer === undefined)
+  if (payer === undefined) {
     return chargeInBulk(ctx, issuer, "notices", ctx.get(spreadProgress, task.recall)?.steps ?? 0, task.left);
+  }
   const by = isSameId(payer, blockerOf(ctx, task.recall)) ? "notices" : "queue";
-  if (by === "queue" && ctx.via !== "timer")
+  if (by === "queue" && ctx.via !== "timer") {
     return ctx.chargeLaterWork(payer, Math.max(task.left, TURN_STEPS_MAX) * STEP_BYTES);
+  }
   // Later holders decide the number of these steps, so they must not use up the payer's reserve.
   const { amendedSteps } = queueOf(ctx, payer);
   changeQueue(ctx, payer, { amendedSteps: amendedSteps + task.left });
@@ -167,12 +172,15 @@ function chargeLabels(
 ): void {
   const steps = pages * TURN_STEPS_MAX;
   const cause = notice && ctx.require(recalls, notice).cause;
-  if (cause === "recall" || cause === "block" || cause === "failure")
+  if (cause === "recall" || cause === "block" || cause === "failure") {
     chargeInBulk(ctx, account, "notices", 0, steps);
+  }
   // No debt refuses a logger's notices, so the sender pays from the budget that limits its further loggers.
-  else if (cause === "breach" || cause === "readings")
+  else if (cause === "breach" || cause === "readings") {
     chargeAcceptedWork(ctx, account, steps * STEP_BYTES, ctx.now);
-  else ctx.chargeLaterWork(account, steps * STEP_BYTES);
+  } else {
+    ctx.chargeLaterWork(account, steps * STEP_BYTES);
+  }
 }
 
 /** Charges for the task's size, and returns the task to store. */
@@ -215,6 +223,7 @@ export function spreadLater(ctx: Context, task: RecallTask): void {
 /** Later links need no step, because their targets inherit (RC-13). */
 export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject, payer?: Id<"acct">): void {
   const left = ctx.get(linkCounts, from);
-  if (left !== undefined)
+  if (left !== undefined) {
     spreadLater(ctx, { kind: "follow", recall, from, left, payer: payer ?? blockerOf(ctx, recall) });
+  }
 }

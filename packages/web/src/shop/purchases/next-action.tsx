@@ -96,13 +96,14 @@ const CANCELLATIONS: Readonly<Record<CancellationReason, string>> = {
 
 function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
   const isBuyer = party === "buyer";
-  if (outcome?.kind === "cancelled")
+  if (outcome?.kind === "cancelled") {
     return (
       <Stage title="This order was cancelled">
         {CANCELLATIONS[outcome.reason]}{" "}
         {isBuyer ? "Your money is back in your balance." : "The buyer was refunded."}
       </Stage>
     );
+  }
   if (outcome === undefined) return null;
   const refund = payoutTotal(
     payouts.filter((it) => it.purpose === "refund" || it.purpose === "early refund"),
@@ -180,10 +181,12 @@ function outcomeTitle({ order: { status, shippedAt }, party }: PurchaseView): st
   const isBuyer = party === "buyer";
   if (status === "RULED") return "The arbiter has decided";
   if (status === "DISPUTED") return "An independent arbiter is looking at this order";
-  if (status === "DELIVERED")
+  if (status === "DELIVERED") {
     return isBuyer ? "Is everything as you ordered it?" : "The buyer has received the order";
-  if (shippedAt === undefined)
+  }
+  if (shippedAt === undefined) {
     return isBuyer ? "Your order was not shipped in time" : "You did not ship this order in time";
+  }
   return isBuyer ? "Has your order arrived?" : "The buyer has not confirmed receipt";
 }
 
@@ -203,7 +206,7 @@ function BuyerStage(props: OpenProps) {
   const maker = <ParticipantName id={terms.maker} />;
   const deadline = <Time isDate value={next.until} />;
   const arrival = <Time isDate value={shop.arrivalTime(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
-  if (status === "PLACED")
+  if (status === "PLACED") {
     return (
       <Stage
         title={<>Waiting for {maker} to accept your order</>}
@@ -212,10 +215,11 @@ function BuyerStage(props: OpenProps) {
         Your payment is on hold. You get it back if the order is not accepted by {deadline}.
       </Stage>
     );
+  }
   if (shippedAt === undefined && view.lateNotes.length > 0) {
     return <Stage title={<>{maker} has not shipped your order yet</>}>Your payment is still on hold.</Stage>;
   }
-  if (shippedAt === undefined)
+  if (shippedAt === undefined) {
     return (
       <Stage
         title={
@@ -225,6 +229,7 @@ function BuyerStage(props: OpenProps) {
         It should arrive by {arrival}. If it has not shipped by {deadline}, <AfterDeadline {...props} />
       </Stage>
     );
+  }
   return (
     <Stage title="Your order is on its way" actions={<Responses {...props} />}>
       It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by{" "}
@@ -305,7 +310,7 @@ async function readUnsealed(client: TaskClient, order: Id<"ordr">) {
 
 function Made({ view }: Pick<ActionProps, "view">) {
   const missing = view.process.rows?.find((it) => it.status === "missing")?.step;
-  if (missing !== undefined && missing.by !== "seal")
+  if (missing !== undefined && missing.by !== "seal") {
     return (
       <>
         <Stage title="Finish the process">
@@ -314,6 +319,7 @@ function Made({ view }: Pick<ActionProps, "view">) {
         <ProductionPanel order={view.id} />
       </>
     );
+  }
   const ship = (label: string, variant?: "primary") => (
     <OrderTask view={view} task={shipOrder} variant={variant}>
       {label}
@@ -349,7 +355,7 @@ function MakerStage(props: OpenProps) {
   const { view, delivery, next } = props;
   const { status } = view.order;
   if (status === "PLACED") return <NewOrder {...props} />;
-  if (status === "ACCEPTED" || status === "MAKING")
+  if (status === "ACCEPTED" || status === "MAKING") {
     return (
       <Read
         read={(client) => shop.whyJobIsRequired(client, view.order)}
@@ -358,6 +364,7 @@ function MakerStage(props: OpenProps) {
         {(reason) => <Making {...props} jobReason={reason} />}
       </Read>
     );
+  }
   if (status === "READY") return <Made view={view} />;
   const actions = (
     <>
@@ -378,8 +385,9 @@ export function NextAction(props: ActionProps) {
   const { view } = props;
   const { nextSteps: next, expected, party } = view;
   if (next === undefined) return <Ended {...props} />;
-  if (expected === undefined)
+  if (expected === undefined) {
     return party === "buyer" ? <BuyerStage {...props} next={next} /> : <MakerStage {...props} next={next} />;
+  }
   return (
     <>
       <h2>{outcomeTitle(view)}</h2>

@@ -152,7 +152,7 @@ function SealCheck({ unit }: { readonly unit: Id<"unit"> }) {
 
 function Address({ view, reading }: ViewProps & { readonly reading: AddressReading }) {
   const country = countryName(view.order.purchase.country);
-  if (reading.status === "complete")
+  if (reading.status === "complete") {
     return (
       <address>
         {addressLines(reading.address).map((it) => (
@@ -160,7 +160,8 @@ function Address({ view, reading }: ViewProps & { readonly reading: AddressReadi
         ))}
       </address>
     );
-  if (reading.status === "withheld")
+  }
+  if (reading.status === "withheld") {
     return (
       <>
         <div>
@@ -169,6 +170,7 @@ function Address({ view, reading }: ViewProps & { readonly reading: AddressReadi
         {view.order.status === "PLACED" && <div class="muted">You see the full address once you accept.</div>}
       </>
     );
+  }
   return (
     <>
       <div>{country}</div>

@@ -96,7 +96,8 @@ function textsOf({ entries }: TaskFields, name: string): readonly string[] {
 }
 
 function Place({ fields }: { readonly fields: TaskFields }) {
-  const [[country = ""], [initialTown = ""]] = [textsOf(fields, "country"), textsOf(fields, "town")];
+  const [country = ""] = textsOf(fields, "country");
+  const [initialTown = ""] = textsOf(fields, "town");
   const [town, setTown] = useState(initialTown);
   const towns = valueOfLoad(useLoad(() => townsOf(country), [country])) ?? [];
   const onTown = (text: string) => {
@@ -125,7 +126,8 @@ function Place({ fields }: { readonly fields: TaskFields }) {
 }
 
 function RateCardForm({ card, currency, initial }: Start) {
-  const [{ route }, start] = [useLocation(), useStartTask()];
+  const { route } = useLocation();
+  const start = useStartTask();
   const fields = useTaskFields(setRateCard, {
     fixed: { card: card ?? "", currency },
     initial,

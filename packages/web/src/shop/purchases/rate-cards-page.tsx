@@ -20,7 +20,8 @@ const NEW_CARD_PATH = "/workshop/rate-card/new";
 
 function OwnCard({ id, record }: Found<"card", RateCard>) {
   const { process, status, location, buildVolume: size, materials, currency } = record;
-  const [card, isActive] = [idToText("card", id), status === "ACTIVE"];
+  const card = idToText("card", id);
+  const isActive = status === "ACTIVE";
   const prices = materials.map((it) => (
     <>
       <bdi>{it.name}</bdi>: <Money amount={it.pricePerCm3} currency={currency} /> per cm³
@@ -53,7 +54,7 @@ function OwnCard({ id, record }: Found<"card", RateCard>) {
 }
 
 function OwnCards({ cards }: { readonly cards: readonly Found<"card", RateCard>[] }) {
-  if (cards.length === 0)
+  if (cards.length === 0) {
     return (
       <EmptyCard
         icon={Tag}
@@ -67,6 +68,7 @@ function OwnCards({ cards }: { readonly cards: readonly Found<"card", RateCard>[
         Fill in one form. Buyers then see your price for every part that you can make.
       </EmptyCard>
     );
+  }
   return (
     <>
       {cards.map((it) => (

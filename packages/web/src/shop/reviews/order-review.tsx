@@ -22,7 +22,8 @@ import { Review } from "./review.tsx";
 const TEXT_TASKS = [replyToReview, withdrawReviewText];
 
 function ReviewForm({ id }: { readonly id: Id<"ordr"> }) {
-  const [[stars, setStars], start] = [useState(0), useStartTask()];
+  const [stars, setStars] = useState(0);
+  const start = useStartTask();
   const fields = useTaskFields(createReview, { fixed: { order: idToText("ordr", id), stars: `${stars}` } });
   const submit = (): Promise<void> => {
     if (stars === 0) throw new InputError("the rating is missing", "Choose from 1 to 5 stars.");
@@ -52,11 +53,13 @@ function ReviewForm({ id }: { readonly id: Id<"ordr"> }) {
 
 /** The review of a settled order, or the buyer's form for it. */
 export function OrderReview({ id, order }: { readonly id: Id<"ordr">; readonly order: Order }) {
-  const [client, me, isSettled] = [useClient(), useMe(), order.status === "SETTLED"];
+  const client = useClient();
+  const me = useMe();
+  const isSettled = order.status === "SETTLED";
   const read = async () => (isSettled ? await readOrderReview(client, id) : undefined);
   const load = useLoad(read, [client, idToText("ordr", id), isSettled], { live: true });
   if (!isSettled || load.status !== "done") return null;
-  if (load.value !== undefined)
+  if (load.value !== undefined) {
     return (
       <Card
         title="Review"
@@ -65,6 +68,7 @@ export function OrderReview({ id, order }: { readonly id: Id<"ordr">; readonly o
         <Review review={load.value} />
       </Card>
     );
+  }
   return isMe(me, order.terms.buyer) ? (
     <Card title="How was your order?">
       <ReviewForm id={id} />

@@ -17,7 +17,9 @@ interface ComboboxProps extends ValueProps<string> {
 /** A text input with a list of options. The focus stays in the input. */
 export function Combobox(props: ComboboxProps) {
   const { value, options = [], status, onChoose, onToggle } = props;
-  const [id, [marked, mark], isOpen] = [useId(), useState<string>(), props.options !== undefined];
+  const id = useId();
+  const [marked, mark] = useState<string>();
+  const isOpen = props.options !== undefined;
   const at = Math.max(
     options.findIndex((it) => it.value === marked),
     onToggle ? -1 : 0,

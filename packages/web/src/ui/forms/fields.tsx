@@ -68,7 +68,8 @@ interface TextFieldProps extends ValueProps<string> {
 
 export function TextField(props: TextFieldProps) {
   const { value, onChange, required, type = "text", inputMode, autoComplete = "off", example, unit } = props;
-  const [{ suggestions }, listId] = [props, useId()];
+  const { suggestions } = props;
+  const listId = useId();
   const attributes = {
     ...(suggestions ? { list: listId } : INPUT_TYPES[type]),
     value,

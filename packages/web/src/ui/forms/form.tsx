@@ -29,12 +29,14 @@ export function Form(props: FormProps) {
     onCancel,
     cancelLabel = "Cancel",
   } = props;
-  const [form, latest] = [useRef<HTMLFormElement>(null), useRef(props)];
+  const form = useRef<HTMLFormElement>(null);
+  const latest = useRef(props);
   latest.current = props;
   const { submit, isBusy, error } = useSubmit(async () => {
     // A quantity is incomplete until the unit of its goods has been read.
-    while (form.current?.querySelector("input[aria-busy=true]"))
+    while (form.current?.querySelector("input[aria-busy=true]")) {
       await new Promise((resolve) => setTimeout(resolve, BUSY_POLL_MS));
+    }
     if (form.current) await latest.current.onSubmit();
   });
   const onSubmit = (event: Event): void => {

@@ -51,7 +51,8 @@ interface QuantityProps extends ValueProps<string> {
 
 /** A measured value can be negative, and a phone's decimal keypad has no minus sign. */
 export function QuantityField(props: QuantityProps) {
-  const [{ number, unit, change, input }, list] = [useUnit(props, splitQuantity), useId()];
+  const { number, unit, change, input } = useUnit(props, splitQuantity);
+  const list = useId();
   const proposed = useRef("");
   // The unit follows the chosen goods, unless the user has entered another.
   useLayoutEffect(() => {

@@ -69,8 +69,9 @@ export async function readCsvCells<Row>(
   ));
   render(<LoadTracker.Provider value={loads}>{lines}</LoadTracker.Provider>, root);
   try {
-    while ([...loads].some((it) => it.state.status === "loading"))
+    while ([...loads].some((it) => it.state.status === "loading")) {
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
     return rows.map((row, at) =>
       [...(root.children[at]?.children ?? [])].map((cell, index) =>
         readCell(cell, idsOf(row), columns[index]?.number === true),

@@ -62,14 +62,16 @@ async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsv
     ...(hasIds ? [id] : []),
   ];
   const cells: (readonly CsvCell[])[] = [];
-  for (let at = 0; at < rows.length; at += BATCH_ROWS)
+  for (let at = 0; at < rows.length; at += BATCH_ROWS) {
     cells.push(...(await readCsvCells(exported, rows.slice(at, at + BATCH_ROWS), idsOf)));
+  }
   const headers = exported.map((it) => it.csvHeader ?? it.header);
   const name = label.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, "-");
   const isCut = all.length > rows.length;
   download(`${name}${isCut ? "-partial" : ""}.csv`, BYTE_ORDER_MARK, csvLines(tableOf(headers, cells)));
-  if (isCut)
+  if (isCut) {
     showToast(`The file has only the first ${ROWS_MAX} rows. The CLI exports all with --csv.`, "warning");
+  }
 }
 
 export function DownloadCsv<Row>(props: DownloadCsvProps<Row>) {

@@ -26,8 +26,9 @@ function hasContent(cell: ComponentChildren): boolean {
 
 /** Leaves out a column that is empty in every row. The CSV file has all columns. */
 export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty }: TableProps<Row>) {
-  if (rows.length === 0)
+  if (rows.length === 0) {
     return typeof empty === "string" ? <p class="no-rows muted small">{empty}</p> : empty;
+  }
   const shown = columns
     .map((column, key) => ({ key, column, cells: rows.map((row) => column.cell(row)) }))
     .filter(({ cells }) => cells.some(hasContent));

@@ -101,8 +101,9 @@ export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   ctx.put(licences, id, record);
   fixUnit(ctx, licence.version);
   // D-13: a taken licence is for a listed version, which every maker can read.
-  if (!taken && !isUnlisted(ctx, licence.version))
+  if (!taken && !isUnlisted(ctx, licence.version)) {
     ctx.put(versionReaders, { version: licence.version, reader: grantee }, true);
+  }
   ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
   return id;
 }

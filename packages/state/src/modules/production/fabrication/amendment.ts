@@ -87,7 +87,8 @@ function requireAmendable(ctx: Context, { job: id, batch }: JobOutput): Nanos {
 
 /** CO-9: a later split counts as its parent, unless the goods came from outside or out of a product. */
 function wasHeldBefore(ctx: Context, id: Id<"lot">, time: Nanos, splits = 0): boolean {
-  const [lot, acquiredAt] = [ctx.get(lots, id), ctx.get(lotAcquisitions, id)];
+  const lot = ctx.get(lots, id);
+  const acquiredAt = ctx.get(lotAcquisitions, id);
   if (lot === undefined || !isSameId(lot.owner, ctx.acting)) return false;
   if (acquiredAt !== undefined) return acquiredAt < time;
   if (lot.registeredAt < time) return true;
@@ -161,12 +162,14 @@ function failedSplitsOf(ctx: Context, added: LotQuantities): LotQuantities {
 
 function linkTrueLots(ctx: Context, job: Id<"job">, trueLots: LotQuantities, consumed: LotQuantities): void {
   // A lot could be waiting for this job's marks, and the two would then wait for each other.
-  for (const { lot } of trueLots)
+  for (const { lot } of trueLots) {
     check(!countsOf(ctx, { kind: "lot", id: lot }).isPending, "WRONG_STATUS", {
       lot,
       reason: "the lot's marks are still arriving, so try again",
     });
-  const [listed, correction] = [ctx.require(jobs, job).lots, correctionOf(ctx, job)];
+  }
+  const listed = ctx.require(jobs, job).lots;
+  const correction = correctionOf(ctx, job);
   const ids = listed.map((it) => it.lot);
   const unlisted = trueLots.filter((it) => !includesId(ids, it.lot));
   const inputs = [
@@ -174,7 +177,8 @@ function linkTrueLots(ctx: Context, job: Id<"job">, trueLots: LotQuantities, con
     ...listed.filter((it) => it.consumed !== undefined).map((it) => it.lot),
   ];
   const fresh = trueLots.map((it) => it.lot).filter((it) => !includesId(inputs, it));
-  const [linked, unlinked] = [[...correction.linked, ...fresh], fresh.filter((it) => !includesId(ids, it))];
+  const linked = [...correction.linked, ...fresh];
+  const unlinked = fresh.filter((it) => !includesId(ids, it));
   check(new Set([...ids, ...linked].map(bytesToKey)).size <= JOB_LOTS_MAX, "LIST_FULL", {
     max: JOB_LOTS_MAX,
   });
@@ -222,7 +226,8 @@ export const amendJob = operation({
   events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
   run(ctx, { job, batch, reason, added, returned }) {
-    const [output, changes] = [{ job, batch }, [...added, ...returned]];
+    const output = { job, batch };
+    const changes = [...added, ...returned];
     const madeAt = requireAmendable(ctx, output);
     requireValidChanges(changes);
     emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
@@ -245,8 +250,9 @@ export const amendJob = operation({
     }
     // CO-8: the returned inputs never met the true lots, so they get their copy first.
     linkTrueLots(ctx, job, trueLots, consumed);
-    if (added.some((it) => !suitsOrder(ctx, original, it.lot)))
+    if (added.some((it) => !suitsOrder(ctx, original, it.lot))) {
       openCorrectionNotice(ctx, "unsuitable", ctx.acting, { kind: "job", id: job }, { payer: ctx.acting });
+    }
 
     const record = ctx.require(jobs, job);
     const bounds = boundsOf(ctx, output);
@@ -258,11 +264,12 @@ export const amendJob = operation({
       taken.length === 0 &&
       strictReason(ctx, deviation) !== undefined &&
       consumed.every((it) => !isFit(ctx, original, it.lot));
-    if (!isExchange && !isOnlyWarning)
+    if (!isExchange && !isOnlyWarning) {
       checkBillOrDeviate(ctx, deviation, () => {
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
       });
+    }
     // CO-12: the producer of an added lot can later recall all the job's products, whatever the quantity.
     ctx.reportGoods({ kind: "effect", effect: "downgrade" });
   },

@@ -161,7 +161,8 @@ function joinOutsideBatch(ctx: Context, lot: Id<"lot">, { supplier, version, num
 
 function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const { version, quantity, number, origin, passport, job, programme, supplier, pieces } = batch;
-  const [maker, lot] = [ctx.acting, ctx.newId("lot")];
+  const maker = ctx.acting;
+  const lot = ctx.newId("lot");
   const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
   requirePositiveQuantity(quantity);
   requireLotDates(ctx, dates);
@@ -270,7 +271,8 @@ export function addDeclaredJob(
   plan: Plan,
   { quantity, consumed, passport, acknowledged }: Declaration,
 ) {
-  const [maker, id] = [ctx.acting, ctx.newTrackedId("job")];
+  const maker = ctx.acting;
+  const id = ctx.newTrackedId("job");
   const { version, order } = plan;
   reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
   const job: Job = {

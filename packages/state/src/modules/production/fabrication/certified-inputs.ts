@@ -37,10 +37,12 @@ export function recordCertifiedInputs(ctx: Context, job: Job, key: OutputKey, ma
 
 /** CO-10: a reversal needs no such step, because it returns at most the reversed output's share (CO-4). */
 export function dropCertifiedInputs(ctx: Context, key: OutputKey, returned: LotQuantities): void {
-  const [record, ids] = [ctx.get(certifiedInputs, key), returned.map((it) => it.lot)];
-  if (record !== undefined)
+  const record = ctx.get(certifiedInputs, key);
+  const ids = returned.map((it) => it.lot);
+  if (record !== undefined) {
     ctx.put(certifiedInputs, key, {
       ...record,
       inputs: record.inputs.filter((it) => !includesId(ids, it.lot)),
     });
+  }
 }

@@ -82,8 +82,9 @@ export const convertPiece = operation({
     // PC-9: a later lot's certificate would show the maker who has handled the piece.
     const kept = lot.certificates.filter((it) => includesId(ctx.require(lots, batch).certificates, it));
     if (kept.length > 0) ctx.put(unitCertificates, unit, kept);
-    if (ctx.get(returnedPieces, { kind: "lot", id }))
+    if (ctx.get(returnedPieces, { kind: "lot", id })) {
       ctx.put(returnedPieces, { kind: "unit", id: unit }, true);
+    }
     linkGoods(ctx, [{ kind: "lot", id }], { kind: "unit", id: unit });
     startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
     ctx.emit(converted, { lot: id, owner, position, into: unit });

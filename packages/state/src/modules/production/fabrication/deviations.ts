@@ -91,14 +91,17 @@ export function strictReason(
 ): string | undefined {
   const { version, maker, order, licence } = ctx.require(jobs, job);
   if (order !== undefined) return "the job is for an escrow order";
-  if (licence !== undefined || ctx.require(designVersions, version).part === undefined)
+  if (licence !== undefined || ctx.require(designVersions, version).part === undefined) {
     return "designs and licensed parts cannot deviate";
+  }
   // CO-1: nobody could correct what it consumed.
   if (ctx.machine !== undefined) return "a machine's key cannot record a deviation";
-  if (batch ? isCertifiedBatch(ctx, batch) : ctx.get(certifiedOutputs, { kind: "units", id: job }))
+  if (batch ? isCertifiedBatch(ctx, batch) : ctx.get(certifiedOutputs, { kind: "units", id: job })) {
     return "the output is certified";
-  if (batch === undefined && linksToFlag(ctx, job) > JOB_UNITS_MAX)
+  }
+  if (batch === undefined && linksToFlag(ctx, job) > JOB_UNITS_MAX) {
     return `the job already has more than ${JOB_UNITS_MAX} units and lots, so use a new job`;
+  }
   if (isSameId(ownerOfVersion(ctx, version), maker)) return undefined;
   const approval = ctx.get(deviationApprovals, { version, maker });
   const isApproved = approval !== undefined && quantity <= approval.quantity && ctx.now <= approval.until;
@@ -109,7 +112,8 @@ export function strictReason(
 
 function record(ctx: Context, { job, batch, quantity, reason }: Deviation): void {
   const { version, maker } = ctx.require(jobs, job);
-  const [owner, by] = [must(ownerOfVersion(ctx, version), "the part's owner"), authorOf(ctx)];
+  const owner = must(ownerOfVersion(ctx, version), "the part's owner");
+  const by = authorOf(ctx);
   if (!isSameId(owner, maker)) {
     const approval = ctx.require(deviationApprovals, { version, maker });
     const rest = Quantity.of(approval.quantity - quantity);
@@ -164,7 +168,8 @@ export const approveDeviation = operation({
   events: [approved],
   objects: (fields) => [fields.version],
   run(ctx, { version, maker, quantity, until, reason }) {
-    const [owner, key] = [ctx.acting, { version, maker }];
+    const owner = ctx.acting;
+    const key = { version, maker };
     requireActing(ctx, ownerOfVersion(ctx, version));
     check(!isSameId(owner, maker), "SAME_PARTY");
     if (quantity === 0) {

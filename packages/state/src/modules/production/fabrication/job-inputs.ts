@@ -104,11 +104,12 @@ function unspoiled(ctx: Context, { job, batch }: JobOutput, consumed: LotQuantit
 export function reportReservations(ctx: Context, job: Id<"job">, reserved: LotQuantities): void {
   if (reserved.length === 0) return;
   const { version, type } = ctx.require(jobs, job);
-  if (ctx.isLimited)
+  if (ctx.isLimited) {
     for (const { lot: id, quantity } of reserved) {
       const size = { quantity, unit: ctx.require(lots, id).unit };
       ctx.reportGoods({ kind: "effect", effect: "consumption", id, size });
     }
+  }
   // The bill itself bounds the machine's consumption (BM-6), so a reservation can have any margin.
   permitWithinBill(ctx, { job }, version, reserved, type === "test" ? 0 : Quantity.max);
 }

@@ -33,8 +33,9 @@ export function machineRequirement(
 ): string | undefined {
   const { requiredSteps = [] } = state.get(designVersions, version) ?? {};
   if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
-  if (licence !== undefined && state.get(licences, licence)?.machine !== undefined)
+  if (licence !== undefined && state.get(licences, licence)?.machine !== undefined) {
     return "the licence is for one machine";
+  }
   const isRestricted = state.get(accessTerms, { kind: "version", id: version })?.restriction !== undefined;
   return isRestricted ? "the design is restricted to certified machines" : undefined;
 }

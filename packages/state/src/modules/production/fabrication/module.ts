@@ -312,8 +312,9 @@ const step = operation({
       reason: "the period is reversed or outside its limits",
     });
     const { requiredSteps } = ctx.require(designVersions, version);
-    if (requiredSteps.includes(name) && !stepsDone.includes(name))
+    if (requiredSteps.includes(name) && !stepsDone.includes(name)) {
       changeJob(ctx, id, { stepsDone: [...stepsDone, name] });
+    }
     emitJobEvent(ctx, stepRecorded, { job: id, machine, step: name, paramsDigest, telemetryRoot, from, to });
   },
 });

@@ -46,8 +46,9 @@ export function createUnit(
   // PC-4: a piece is identified by its batch and position, so no other item can prevent its conversion.
   const isPiece = submitted.batch !== undefined;
   if (!isPiece) claimUnitSerial(ctx, maker, version, serial);
-  if (!isPiece || ctx.get(unitSerials, { maker, serial }) === undefined)
+  if (!isPiece || ctx.get(unitSerials, { maker, serial }) === undefined) {
     ctx.put(unitSerials, { maker, serial }, unit);
+  }
   const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
     passport: passportOf(ctx, job),

@@ -96,11 +96,12 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
 
 /** a later certificate covers only what is left of the lot. */
 function requireCertifiedLots(ctx: Context, { order }: Job, consumed: LotQuantities): void {
-  for (const { lot } of consumed)
+  for (const { lot } of consumed) {
     check(meetsLotStandards(ctx, { madeAt: ctx.now, order }, lot), "WRONG_STATUS", {
       lot,
       reason: "the order requires a certificate that the lot does not have",
     });
+  }
 }
 
 /** DV-1: nobody knew of the excess when the job reserved its lots. */
@@ -148,8 +149,9 @@ export function recordOutput(
   { quantity, scrap, consumed }: Output,
 ): void {
   const { licence, type } = job;
-  if (licence !== undefined)
+  if (licence !== undefined) {
     useQuota(ctx, licence, { made: quantity, scrapped: scrap, test: type === "test" });
+  }
   changeJob(ctx, id, {
     lots: flagLateInputs(job, consume(ctx, id, job, consumed)),
     made: job.made + quantity,

@@ -117,8 +117,9 @@ export function orderPlan(ctx: Context, id: Id<"ordr">): Plan {
   const order = ctx.require(orders, id);
   const { version, priceSeq, currency, table, kit, fee } = order.terms;
   // J-1: an order can be accepted without a licence, but its jobs need one unless the design is licence-free.
-  if (order.licence === undefined && !hasConsentForOrder(ctx, order))
+  if (order.licence === undefined && !hasConsentForOrder(ctx, order)) {
     check(isLicenceFree(ctx.require(designVersions, version)), "LICENCE_MISMATCH");
+  }
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 

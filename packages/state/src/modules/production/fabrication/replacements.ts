@@ -102,18 +102,20 @@ export function requireReplacements(
   consumed: LotQuantities,
 ): LotQuantities {
   // The maker could otherwise exchange defective stock for the sound input of products that it has sold.
-  for (const { lot, quantity } of consumed)
+  for (const { lot, quantity } of consumed) {
     check(returned.length === 0 || quantity === 0 || !hasWarning(ctx, lot), "LOTS_MISMATCH", {
       lot,
       reason: "a lot with a warning replaces no input, so add it without returning one",
     });
+  }
   const claimed = returned.filter((it) => isClaimedInput(ctx, it.lot));
   const fit = consumed.filter((it) => claimed.length > 0 && isFit(ctx, original, it.lot));
   const [unreplaced] = surplusOf(ctx, original, claimed, fit);
-  if (unreplaced !== undefined)
+  if (unreplaced !== undefined) {
     refuse("LOTS_MISMATCH", {
       lot: unreplaced.lot,
       reason: "it returns only against as much of the same kind that was fit for use",
     });
+  }
   return surplusOf(ctx, original, returned, consumed);
 }

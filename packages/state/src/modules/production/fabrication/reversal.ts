@@ -121,13 +121,15 @@ function returnInput(ctx: Context, batch: Id<"lot">, wanted: LotQuantity, shareO
   const max = isClaimedInput(ctx, lot) ? shareOf(input.quantity) : input.quantity;
   check(quantity <= max, "QUANTITY_EXCEEDED", { max, quantity });
   const { taken, left } = takePositions(input.positions, quantity, wanted.positions);
-  if (quantity === input.quantity) ctx.remove(batchInputs, { batch, lot });
-  else
+  if (quantity === input.quantity) {
+    ctx.remove(batchInputs, { batch, lot });
+  } else {
     ctx.put(
       batchInputs,
       { batch, lot },
       { ...input, quantity: Quantity.of(input.quantity - quantity), positions: left },
     );
+  }
   return restoreToStock(ctx, { ...input, lot, quantity, positions: taken }, "consumed");
 }
 
@@ -155,15 +157,19 @@ export const reverseBatch = operation({
   events: [batchReversed, deviated, lotRestored, markAdded, purchaseChanged],
   objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
   run(ctx, { lot: id, reason, returned, ...portion }) {
-    const [maker, lot, { quantity }] = [ctx.acting, requireOwnLot(ctx, id), portion];
+    const maker = ctx.acting;
+    const lot = requireOwnLot(ctx, id);
+    const { quantity } = portion;
     const batch = requireReversible(ctx, lot);
     requireDistinct(returned.map((it) => bytesToKey(it.lot)));
     const isReturnOnly = quantity === 0 && returned.length > 0;
     const positions = isReturnOnly ? undefined : removeOutput(ctx, batch, id, portion);
 
-    const [record, made] = [ctx.require(batches, batch), ctx.require(lots, batch).registered];
+    const record = ctx.require(batches, batch);
+    const made = ctx.require(lots, batch).registered;
     const before = ctx.get(batchReversals, batch) ?? { remaining: made, wholeLot: undefined };
-    const [remaining, isWhole] = [Quantity.of(before.remaining - quantity), quantity === made];
+    const remaining = Quantity.of(before.remaining - quantity);
+    const isWhole = quantity === made;
     const wholeLot = isWhole ? id : before.wholeLot;
     ctx.put(batchReversals, batch, { remaining, wholeLot });
     if (remaining === 0) ctx.put(batches, batch, { ...record, isReversed: true });

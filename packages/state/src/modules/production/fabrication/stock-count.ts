@@ -155,7 +155,8 @@ export const countLot = operation({
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason, recorded, quantity, surpluses = 0, ...terms }) {
     const lot = requireOwnLot(ctx, id);
-    const [key, { status }] = [{ owner: lot.owner, lot: id }, lot];
+    const key = { owner: lot.owner, lot: id };
+    const { status } = lot;
     check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(status), "WRONG_STATUS", { status });
     // OP-5: the goods would skip quarantine, while the delivery's link still vouched for them.
     check(ctx.get(deliveredLots, { company: lot.owner, lot: id }) === undefined, "WRONG_STATUS", {

@@ -145,8 +145,9 @@ function requireSubmitter(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { owner, custodian } = holdersOf(ctx, unit);
   if (isSameId(ctx.get(deviceOwners, id), owner) && !isFrozen(ctx, id)) return;
   ctx.reportGoods({ kind: "effect", effect: "downgrade" });
-  if (!isSameId(custodian, ctx.acting) && !isSameId(leaseOf(ctx, unit)?.customer, ctx.acting))
+  if (!isSameId(custodian, ctx.acting) && !isSameId(leaseOf(ctx, unit)?.customer, ctx.acting)) {
     requireAuthorised(ctx, id);
+  }
 }
 
 export const submit = operation({

@@ -198,8 +198,9 @@ const record = operation({
   run(ctx, { unit, work, summary, removed, installed, report, file, certificates }) {
     const fields = { unit, work, summary, removed, installed, report, file, certificates };
     const { owner } = holdersOf(ctx, requireServicer(ctx, unit, certificates));
-    if (file !== undefined)
+    if (file !== undefined) {
       check(equalBytes(contentDigestOf(ctx.require(files, file)), report), "CONTENT_MISMATCH");
+    }
     exchangeParts(ctx, owner, fields);
     const chain = usageChainOf(ctx, unit);
     const service = ctx.newId("srvc");

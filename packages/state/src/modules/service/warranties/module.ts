@@ -152,8 +152,9 @@ function leaveStatus(
   { status, until }: WarrantyClaim,
   ...expected: readonly WarrantyClaim["status"][]
 ): void {
-  if (until === undefined || !expected.includes(status))
+  if (until === undefined || !expected.includes(status)) {
     refuse("WRONG_STATUS", { status, expected: expected.join(" or ") });
+  }
   check(ctx.now <= until, "DEADLINE_PASSED");
   ctx.cancelTimer(claimEnds, until, { claim: id });
 }
@@ -179,9 +180,9 @@ function endClaim(
     [claimant, record.claimantStake, !isUnhonoured],
   ] as const) {
     if (hold === undefined) continue;
-    if (ruling !== undefined && hasLost)
+    if (ruling !== undefined && hasLost) {
       postHold(ctx, hold, ruling.arbiter, must(fee, "a staked fee").amount);
-    else {
+    } else {
       releaseHold(ctx, hold);
       refunded.push(payer);
     }

@@ -104,7 +104,8 @@ const create = operation({
     const text = file === undefined ? undefined : publishText(ctx, file);
     const sources = sourcesOf(ctx, terms);
     const rating = replaceEarlier(ctx, maker, sources, ctx.get(ratings, maker) ?? NO_RATING);
-    const [number, isCounted] = [rating.reviews, sources.length > 0];
+    const number = rating.reviews;
+    const isCounted = sources.length > 0;
     const counted = isCounted && { buyers: rating.buyers + 1, stars: rating.stars + stars };
     ctx.put(ratings, maker, { ...rating, ...counted, reviews: number + 1 });
     ctx.put(

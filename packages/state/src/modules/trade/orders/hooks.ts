@@ -75,7 +75,8 @@ export function unitsMade(ctx: Context, id: OptionalOrderId, made: readonly Id<"
 export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const order = requireOrder(ctx, id, "MAKING", "READY");
-  const [left, received] = [withoutId(order.units, unit), withoutId(order.received, unit)];
+  const left = withoutId(order.units, unit);
+  const received = withoutId(order.received, unit);
   changeOrder(ctx, id, { units: left, received });
   raisePartQuota(ctx, order);
   updateProductionStatus(ctx, id);

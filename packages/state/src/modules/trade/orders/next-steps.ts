@@ -158,12 +158,14 @@ function otherwiseOf(
 ): Otherwise {
   const { status, ruling, dispute } = order;
   if (status === "PLACED") return { kind: "cancel" };
-  if (ruling !== undefined)
+  if (ruling !== undefined) {
     return { kind: "settle", cause: "ruling", settlement: settlementOf(order, ruling.ruling, until) };
+  }
   if (dispute === undefined) {
     const settlement = settlementOf(order, pendingOutcome(order), until);
-    if (status === "DELIVERED" || status === "OVERDUE")
+    if (status === "DELIVERED" || status === "OVERDUE") {
       return { kind: "settle", cause: "notice", settlement };
+    }
     return { kind: "overdue", refund: overdueRefund(order), settlement };
   }
   if (dispute.backup === undefined) return { kind: "backup" };

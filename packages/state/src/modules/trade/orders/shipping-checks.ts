@@ -39,15 +39,17 @@ function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): bo
   const jobIds = distinctIds(ids.map((id) => ctx.require(units, id).job));
   const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
   // A job that consumed nothing would meet every standard.
-  if (terms.lotStandards.length > 0 && inputs.some((all) => all.every((it) => it.consumed === undefined)))
+  if (terms.lotStandards.length > 0 && inputs.some((all) => all.every((it) => it.consumed === undefined))) {
     return false;
+  }
   const lotIds = distinctIds(inputs.flat().map((it) => it.lot));
   // Cache the lookups: an order's units can come from thousands of lots that share certificates.
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {
     const key = bytesToKey(id);
-    if (!cache.has(key))
+    if (!cache.has(key)) {
       cache.set(key, isValid(ctx, id) ? bytesToKey(ctx.require(certificates, id).standard) : undefined);
+    }
     return cache.get(key);
   };
   const covers = (issued: readonly Id<"cert">[], required: Terms["lotStandards"]) => {

@@ -448,8 +448,9 @@ export const reveal = operation({
     check(bid.commitment !== undefined && equalBytes(commitment, bid.commitment), "REVEAL_MISMATCH");
     ctx.put(bids, id, { ...bid, quote, status: "STANDING" });
     ctx.emit(quoted, { rfq: parentId, bid: id, bidder, ...quote });
-    if (!isQuoteAllowed(rfq, quote) || !priceCoversDues(termsOfBid(rfq, bid, quote)))
+    if (!isQuoteAllowed(rfq, quote) || !priceCoversDues(termsOfBid(rfq, bid, quote))) {
       endBid(ctx, id, "FORFEITED");
+    }
     const isLast = rfq.bids.every((it) => ctx.require(bids, it).status !== "SEALED");
     if (isLast) decide(ctx, parentId);
   },

@@ -84,8 +84,9 @@ function clearInvalidLotGtin(ctx: Context, lot: Id<"lot"> | undefined, code: Ref
 /** GT-8: only a version's first unit changes the entry, so it counts nothing. */
 function addToProduct(ctx: Context, key: { brand: Id<"acct">; gtin: string }, version: Id<"vers">): void {
   const versions = ctx.get(gtinProducts, key) ?? [];
-  if (!includesId(versions, version) && isListedId(ctx, version))
+  if (!includesId(versions, version) && isListedId(ctx, version)) {
     ctx.put(gtinProducts, key, [version, ...versions].slice(0, PRODUCT_VERSIONS_MAX));
+  }
 }
 
 export const assignUnits = operation({

@@ -52,8 +52,9 @@ function shorterPrefixes(prefix: string): readonly string[] {
 /** GT-3: one registrar cannot take a prefix from another's brand, until governance removes that registrar. */
 function requireResponsibleRegistrar(ctx: Context, { registrar }: CompanyPrefix): void {
   const confirmer = ctx.require(participants, registrar);
-  if (confirmer.status !== "CLOSED" && hasRole(confirmer, "registrar", ctx.now))
+  if (confirmer.status !== "CLOSED" && hasRole(confirmer, "registrar", ctx.now)) {
     requireActing(ctx, registrar);
+  }
 }
 
 function reservePrefix(ctx: Context, prefix: string): void {
@@ -123,7 +124,8 @@ export function requireOrigin(ctx: Context, gtin: string): GtinOrigin {
 /** GT-4: requires the acting participant to be the GTIN's brand, or a manufacturer that the brand authorised. */
 export function requireRightToAssign(ctx: Context, gtin: string): GtinOrigin {
   const origin = requireOrigin(ctx, gtin);
-  const [{ brand }, manufacturer] = [origin, ctx.acting];
+  const { brand } = origin;
+  const manufacturer = ctx.acting;
   const isAuthorized =
     equalBytes(brand, manufacturer) ||
     ctx.get(gtinAuthorizations, { brand, gtin, manufacturer }) !== undefined;
