@@ -101,28 +101,34 @@ export class Delivery {
     if (this.context.instances.find(height)?.decided === undefined) this.decideFromAbove(height);
     const digest = this.context.instances.find(height)?.decided;
     if (digest === undefined || height > state.epochEnd) return false;
+
     const open = this.context.open.find(digest);
     if (open === undefined) {
       this.context.requests.cut(height, digest, []);
       return false;
     }
-    // P-1: this can only happen if more than f validators are faulty.
-    if (!equalBytes(open.cut.parent, state.delivered.digest) || open.cut.height !== height) {
+
+    // P-1: a committed cut is invalid only if more than f validators are faulty.
+    const extendsParent = equalBytes(open.cut.parent, state.delivered.digest) && open.cut.height === height;
+    if (!extendsParent) {
       return this.halt(
         `The committed cut at height ${height} does not extend the delivered parent. More than f validators may be faulty.`,
       );
     }
+
     const evaluation = this.context.open.evaluate(open);
     if (evaluation.kind === "invalid") {
       return this.halt(
         `The committed cut at height ${height} violates ${evaluation.reason}. More than f validators may be faulty.`,
       );
     }
+
     if (evaluation.kind === "needsBatches") this.context.requests.batchesOfBlock(height, evaluation.ids);
     if (evaluation.kind === "needsBodies") {
       this.context.requests.bodies(evaluation.records, () => [], 0n, true);
     }
     if (evaluation.kind !== "ready") return false;
+
     this.deliver(open, evaluation.point);
     return true;
   }
@@ -144,15 +150,18 @@ export class Delivery {
     const speculated = this.context.instances.find(height)?.speculation?.block;
     const isSpeculated = speculated !== undefined && equalBytes(speculated.digest, open.digest);
     const block = isSpeculated ? speculated : this.nextBlock(open, point);
+
     assert(height === state.delivered.height + 1, "P-1: heights must be delivered in order");
     assert(horizon >= state.delivered.horizon, "C-1: the horizon must not decrease");
     assert(
       equalBytes(block.parentBlockHash, state.delivered.blockHash),
       "P-11: a block must extend the last delivered block",
     );
+
     // P-7: a replay must not depend on peers. The validators that served this block may have left by then.
     if (!open.isPersisted) state.out.persist({ kind: "cut", epoch: block.epoch, cut: open.cut });
     this.context.archive.add(open, point.records);
+
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: block.blockHash, horizon };
     if (open.cut.recovery !== undefined) state.epochEnd = height;
@@ -163,6 +172,7 @@ export class Delivery {
       block.transactions.length,
     );
     this.blocks.set(height, block);
+
     state.out.push({ kind: "deliver", block });
     state.out.observe({
       kind: "delivered",
@@ -170,6 +180,7 @@ export class Delivery {
       transactions: block.transactions.length,
       live: point.liveAfter,
     });
+
     this.advanceFinalHeight();
     this.listener.delivered(height, point, coversBacklog(state, open));
   }
@@ -182,18 +193,22 @@ export class Delivery {
   onExecuted(result: ExecutionResult): boolean {
     const { state } = this.context;
     if (result.height !== state.executedHeight + 1) return false;
+
     state.executedHeight = result.height;
     state.executed.set(result.height, result);
     setEpochEnd(this.context, result);
     admitJoiners(this.context, result);
     this.context.checkpoints.executed(result.height);
     if (result.height === state.finalHeight) this.checkAdoptedState(result);
+
     const instance = this.context.instances.at(result.height);
     const body = this.finalBodyAt(result.height);
     instance.body = body;
+
     if (body !== undefined) this.splits.compare(body);
     for (const vote of instance.finals.signedByAtLeast(1)) this.splits.compareVote(vote);
     this.checkFinality(instance);
+
     this.listener.resultAdded(instance);
     this.countFinals(instance);
     this.advanceFinalHeight();
