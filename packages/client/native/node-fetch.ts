@@ -36,6 +36,7 @@ export const nodeFetch: Fetch = (url, options) =>
     const { request } = url.startsWith("https:")
       ? process.getBuiltinModule("node:https")
       : process.getBuiltinModule("node:http");
+
     let incoming: IncomingMessage | undefined;
     const fail = (cause: Error) => {
       // Destroying only the request would end the body as if it were complete.
@@ -44,14 +45,14 @@ export const nodeFetch: Fetch = (url, options) =>
       reject(new TypeError("fetch failed", { cause }));
     };
     const abort = () => fail(new Error("aborted", { cause: signal.reason }));
+
     const outgoing = request(url, { method, headers }, (message) => {
       incoming = message;
-      if (message.headers.location === undefined || (message.statusCode ?? 0) < 300) {
-        resolve(new NodeResponse(message));
-      } else {
-        fail(new Error("unexpected redirect"));
-      }
+      const isRedirect = message.headers.location !== undefined && (message.statusCode ?? 0) >= 300;
+      if (isRedirect) fail(new Error("unexpected redirect"));
+      else resolve(new NodeResponse(message));
     });
+
     signal.addEventListener("abort", abort);
     outgoing.on("error", (cause) => {
       // A server can close an idle connection just as it is reused. Only a read is safe to repeat.
@@ -64,5 +65,6 @@ export const nodeFetch: Fetch = (url, options) =>
       // Node reports no error if the server switches protocols.
       if (incoming === undefined) fail(new Error("the connection closed without a response"));
     });
+
     outgoing.end(body);
   });

@@ -73,10 +73,12 @@ export class ConnectionLimiter {
       socket.destroy();
       return;
     }
+
     const endpoints = endpointsOf(socket);
     // A client can reuse its port before the close event of its previous connection is delivered.
     const previous = this.byEndpoints.get(endpoints);
     if (previous !== undefined) this.close(previous);
+
     const source = sourceOf(remoteAddress);
     const isProxy = this.options.isProxy(remoteAddress);
     const isCharged = !isProxy && remoteAddress !== socket.localAddress;
@@ -84,6 +86,7 @@ export class ConnectionLimiter {
       socket.destroy();
       return;
     }
+
     const connection = {
       socket,
       endpoints,
@@ -98,6 +101,7 @@ export class ConnectionLimiter {
     this.bySource.set(source, ofSource.add(connection));
     this.byEndpoints.set(endpoints, connection);
     socket.once("close", () => this.close(connection));
+
     if (!isProxy && ofSource.size > limits.connectionsPerClient) this.evictOneOf(ofSource);
     else if (this.size > limits.connections) this.evictOneOf(this.byEndpoints.values());
   }

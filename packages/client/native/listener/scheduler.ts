@@ -142,6 +142,7 @@ export class Scheduler {
     const group = this.budgetOf(payer.group);
     const caller = this.budgetOf(name);
     const share = payer.group === "local" ? 1 : clientShare;
+
     const job: Job = {
       isDone: false,
       now: () => this.clock.now(),
@@ -160,6 +161,7 @@ export class Scheduler {
         }
       },
     };
+
     try {
       return await job.inTurn("api", work);
     } finally {

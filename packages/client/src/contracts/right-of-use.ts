@@ -124,6 +124,7 @@ export function verifyRightOfUse(
 ): VerifiedRight {
   const file: Readonly<Record<string, unknown>> = Object(json);
   const { record: right, height } = provenRecord(trusted, crypto, file["right"], rightsOfUse, unit);
+
   const renew = "Ask the customer for a new file.";
   if (right === undefined) throw denied(`nobody has a right to use ${idToText("unit", unit)}`, renew);
   if (height < minHeight) throw denied(`the file is from height ${height}, before ${minHeight}`, renew);
@@ -134,6 +135,7 @@ export function verifyRightOfUse(
     );
   }
   if (challenge === undefined) return { ...right, height };
+
   const answer = "Export the file again with this challenge.";
   if (file["holder"] === undefined) throw denied("the file answers no challenge", answer);
   const holder = provenRecord(trusted, crypto, file["holder"], participants, right.holder);
@@ -141,11 +143,13 @@ export function verifyRightOfUse(
   if (holder.record === undefined || holder.height < height) {
     throw unproven("the holder's key is out of date");
   }
+
   const signature = fromJson(signatureSchema, file["signature"]);
   const message = challengeDigestOf(trusted.chainId, crypto, unit, challenge);
   const item = { algorithm: "ed25519", publicKey: holder.record.key, message } as const;
   if (isRejection(signature) || !crypto.verifier.verify({ ...item, signature })) {
     throw denied("the holder has not signed this challenge", answer);
   }
+
   return { ...right, height };
 }

@@ -104,6 +104,7 @@ async function* responseChunks(
   const startTimer = () => setTimeout(() => idle.abort(), IDLE_MS);
   const networkError = (code: LightErrorCode, options: ErrorOptions) =>
     new ClientError(code, api.url, undefined, options);
+
   let timer = startTimer();
   let body: ReadableStream<Uint8Array> | undefined;
   try {
@@ -116,6 +117,7 @@ async function* responseChunks(
     }
   } catch (cause) {
     if (body === undefined && !idle.signal.aborted) throw cause;
+
     const code = idle.signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
     throw networkError(caller?.aborted === true ? "ABORTED" : code, { cause });
   } finally {

@@ -285,9 +285,10 @@ export class GenesisDraft {
         message: digest,
         signature,
       });
-      const entry = this.body.participants.find((it) => equalBytes(it.key, participant));
-      const state = isValid ? "signed" : equalBytes(signature, UNSIGNED) ? "missing" : "WRONG";
-      return { kind, name: entry?.name ?? "", key: publicKey, state };
+
+      const name = this.body.participants.find((it) => equalBytes(it.key, participant))?.name ?? "";
+      const invalidState = equalBytes(signature, UNSIGNED) ? "missing" : "WRONG";
+      return { kind, name, key: publicKey, state: isValid ? "signed" : invalidState };
     });
   }
 

@@ -82,10 +82,15 @@ export class Combiner {
     const request = new AbortController();
     const applyAborts = () => {
       // A complete response is read to its end, so that its connection can be reused.
-      if (unanswered.size > 0 && this.rejectAborted(unanswered.values()).length === 0) request.abort();
+      if (unanswered.size === 0) return;
+
+      const stillWaiting = this.rejectAborted(unanswered.values());
+      if (stillWaiting.length === 0) request.abort();
     };
+
     const signals = new Set(callers.map((it) => it.signal));
     for (const signal of signals) signal?.addEventListener("abort", applyAborts);
+
     try {
       const transactions = callers.map((it) => it.bytes);
       for await (const results of this.transport.sendMany(transactions, request.signal)) {

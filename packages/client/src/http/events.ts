@@ -74,24 +74,25 @@ class FeedTracker {
       this.skipTo(id ?? "", type === WITHHELD_EVENTS);
       return undefined;
     }
+
     const json = parse(data);
     const skipped = withoutUnknownEvent(json);
     const event =
       skipped === undefined ? fromResponseJson(feedEvent, json) : fromResponseJson(skippedFeedEvent, skipped);
     if (isRejection(event)) throw new SseError(`invalid event: ${event}`);
+
     const position = parseCursor(event.cursor);
-    if (
-      position === undefined ||
-      position.height !== event.height ||
-      (id !== undefined && id !== event.cursor)
-    ) {
+    const hasOtherId = id !== undefined && id !== event.cursor;
+    if (position === undefined || position.height !== event.height || hasOtherId) {
       throw new SseError(`invalid event cursor ${event.cursor}`);
     }
+
     const previous = this.position;
     if (previous !== undefined && !isAfter(position, previous)) return undefined;
     // The first event of a block has index 1.
     const next = previous?.height === position.height ? previous.index + 1 : 1;
     if (previous !== undefined && position.index !== next) throw this.gap(event.cursor);
+
     this.advance(position, event.cursor);
     return isFeedEvent(event) ? event : undefined;
   }

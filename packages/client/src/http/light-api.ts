@@ -249,12 +249,15 @@ export class LightApi {
     // The event feed or a download has no overall timeout. Its reader applies an idle timeout instead.
     const hasTimeout = accepts === JSON_TYPE || request.timeoutMs !== undefined;
     const signal = hasTimeout ? withTimeout(request.signal, timeoutMs) : caller;
+
     const networkError = (cause: unknown) => {
       const fault = certificateFaultOf(cause);
       if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });
+
       const code = signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
       return new ClientError(caller.aborted ? "ABORTED" : code, this.url, undefined, { cause });
     };
+
     const init: FetchOptions = {
       method,
       headers: {
@@ -266,6 +269,7 @@ export class LightApi {
       signal,
       ...(body === undefined ? {} : { body }),
     };
+
     try {
       const response = await this.fetch(this.url + path, init);
       this.readVersionHeaders(response);

@@ -321,6 +321,7 @@ class AuthenticityCheck {
 
   report(): Authenticity {
     const { unit, unitRecord, sealRecord, furtherSeal, oldest, challenge } = this;
+
     // The seal's own reason is more exact than its mark.
     const hasSealReason = this.reasons.some(
       (it) => it.result === "suspected clone" || it.result === "tampered",
@@ -328,9 +329,10 @@ class AuthenticityCheck {
     const marks = this.recallReasons().filter((it) => !hasSealReason || it.code !== "SEAL_COMPROMISED");
     const found = [...this.reasons, ...marks];
     const reasons = FAILING_RESULTS.flatMap((name) => found.filter((it) => it.result === name));
+
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed" && furtherSeal === undefined;
-    const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
+
     return {
       result,
       isPresent,
@@ -339,7 +341,8 @@ class AuthenticityCheck {
       reasons,
       recalls: [...this.recalls.values()].filter((it) => it.record.cause === "recall"),
       backlogSince: this.backlogSince,
-      ...scope,
+      checked: this.checked(isPresent),
+      notChecked: this.notChecked(),
       unit,
       unitRecord,
       sealRecord,
@@ -432,6 +435,7 @@ class AuthenticityCheck {
     const name = idToText("unit", id);
     const unit = await this.require(publicUnits, id, name);
     const { status, compromisedSeal, unsealedSlots } = unit;
+
     this.checkFlag(unit, name);
     // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
@@ -443,20 +447,24 @@ class AuthenticityCheck {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";
       this.add(code, idToText("seal", compromisedSeal.seal));
     }
+
     if (status === "RETIRED" || status === "SCRAPPED") {
       this.add("END_OF_LIFE", name);
       return unit;
     }
+
     if (unit.isRoyaltyUnpaid) await this.checkRoyalty(id, name);
     for (const slot of unsealedSlots) this.add("SEAL_REMOVED", name, `Slot: ${slot}`);
     const slots = (await this.read(sealSlots, id)) ?? [];
-    for (const { seal } of slots) if (!this.seals.has(idToText("seal", seal))) await this.checkSeal(seal);
+    for (const { seal } of slots) {
+      if (!this.seals.has(idToText("seal", seal))) await this.checkSeal(seal);
+    }
     if (slots.length === 0 && unsealedSlots.length === 0) this.add("NO_SEAL", name);
+
     const identifyingSlot = slots[0]?.slot;
     const slot = this.sealRecord?.slot;
-    if (identifyingSlot !== undefined && slot !== undefined && slot !== identifyingSlot) {
-      this.furtherSeal = { slot, identifyingSlot };
-    }
+    const isFurtherSeal = identifyingSlot !== undefined && slot !== undefined && slot !== identifyingSlot;
+    if (isFurtherSeal) this.furtherSeal = { slot, identifyingSlot };
     return unit;
   }
 

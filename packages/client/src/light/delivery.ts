@@ -57,6 +57,7 @@ async function readGoods(source: PassportSource, item: DeliveredGoods) {
     item.version && get(versionCertificates, item.version),
     titleOf(source, item),
   ]);
+
   const warnings: string[] = [];
   const onPending = () =>
     void warnings.push("The ledger is still copying warnings to these goods. Check again shortly.");
@@ -68,8 +69,10 @@ async function readGoods(source: PassportSource, item: DeliveredGoods) {
     }
     recalls.push(recall);
   }
+
   const ids = [lot, ofVersion].flatMap((it) => it?.certificates ?? []);
   const certificates = await Promise.all(ids.map((id) => readCertificate(source, id)));
+
   return {
     title: title ?? lot?.class ?? "",
     number: batch?.number ?? "",
@@ -102,15 +105,18 @@ export async function readDelivery(source: PassportSource, link: string) {
   const token = hex === undefined ? undefined : hexToBytes(hex);
   const proven = token && (await source.read(deliveryLinks, toDigest(token)));
   if (proven?.value === undefined) return { status: "unknown" } as const;
+
   const { note, goods = [] } = proven.value;
   // Without a backlog here, the later reads miss no recall that is open now.
   const hasBacklog = (await source.read(recallBacklog, SINGLETON_KEY)).value !== undefined;
+
   if (note === undefined) {
     const proofs: ProvenDeliveredGoods[] = [];
-    for (const it of goods) proofs.push(await readGoods(source, it));
+    for (const item of goods) proofs.push(await readGoods(source, item));
     await proveKnownVersion(source);
     return { status: "replaced", items: proofs, hasBacklog } as const;
   }
+
   const items: ProvenDeliveryItem[] = [];
   for (const item of note.items) items.push({ ...item, ...(await readGoods(source, item)) });
   await proveKnownVersion(source);

@@ -314,14 +314,14 @@ class ProductReader {
       details && asParty
         ? await readUnitLinks({ get }, id, details)
         : { parent: undefined, parts: shownParts(allParts) };
+
     const contract = items.findLast((it) =>
       isEventName(it.kind, "unit.contractStarted", "unit.contractEnded"),
     );
     // Readings would push every other event past the limit. The usage has them.
-    const events = this.limit(
-      "events",
-      items.filter((it) => !isEventName(it.kind, "meter.read")).toReversed(),
-    ).toReversed();
+    const newestFirst = items.filter((it) => !isEventName(it.kind, "meter.read")).toReversed();
+    const events = this.limit("events", newestFirst).toReversed();
+
     const [
       design,
       lineage,
@@ -357,6 +357,7 @@ class ProductReader {
       this.mayHave("unit.gtinAssigned") ? unitGtin({ get }, id) : undefined,
       production.isRestricted ? [] : this.process(job, asParty),
     ]);
+
     const origin = {
       gtin,
       madeAt: unit.batch ? unit.madeOn : (items[0]?.time ?? unit.madeOn),
@@ -468,6 +469,7 @@ class ProductReader {
       ...lots.map((id) => this.material(id)),
     ]);
     const records = [ofVersion, ofLot].filter((it) => it !== undefined);
+
     // PC-4: the certificates that a former piece has kept are not in its digital thread.
     const listed = this.details && !this.unit.batch ? [] : await this.get(unitCertificates, unit);
     const own = [...this.eventsOf("unit.certified").map((it) => it.certificate), ...(listed ?? [])];
@@ -475,9 +477,10 @@ class ProductReader {
       ...distinct([...own, ...records.flatMap((it) => it.certificates)]).map((id) => ({ id })),
       ...(await materialCertificates(this.get, output, materials)),
     ];
-    const shown = this.limit("certificates", claims).map(async (it) => ({
-      ...it,
-      ...(await readCertificate(this.source, it.id)),
+
+    const shown = this.limit("certificates", claims).map(async (claim) => ({
+      ...claim,
+      ...(await readCertificate(this.source, claim.id)),
     }));
     return [materials, await Promise.all(shown)] as const;
   }

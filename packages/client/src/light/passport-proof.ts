@@ -94,6 +94,7 @@ export async function exportPassport(
   subject: PassportSubject,
   options: LightOptions = {},
 ): Promise<Json> {
+  // The light client reads through `proof`, which keeps every response for the file.
   const heads: ProofResponse[] = [];
   const entries = new Map<string, ProofResponse>();
   const proof = async (key: Uint8Array) => {
@@ -108,14 +109,17 @@ export async function exportPassport(
     options,
   );
   const source = new RecordingSource(api, light);
+
   const { product, failure } = await readPassport(source, subject);
   if (failure !== undefined) throw failure;
   if (product?.design.image !== undefined) await source.file(product.design.image, FILE_BYTES_MAX);
   await source.retry(() => light.readHead());
+
   const first = heads[0];
   const last = heads.at(-1);
   if (first === undefined || last === undefined) throw light.unproven("the state has no ledger head");
   const changes = await fetchSetChanges(api, last.finality.epoch);
+
   const fields = { format: FORMAT, chainId: trusted.chainId, subject: subjectToText(subject), first, last };
   // A node in public mode also discloses owners and prices, which do not belong in a file that is passed on.
   const thread = source.items.map((it) => (isPassportEvent(it.kind) ? it : { ...it, disclosed: undefined }));

@@ -56,43 +56,52 @@ export async function readPassport(
   options: PassportOptions = {},
 ): Promise<Passport> {
   const { onResult, asParty = false } = options;
+
   let failure: NodeFailure | undefined;
-  const record = (error: unknown): undefined => {
+  const recordFailure = (error: unknown): undefined => {
     if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
     if (failure === undefined || isOutdated(error)) failure = error;
   };
+
   // The check also runs after a failure, because a proven clone is worse than an unproven record.
   const read: ProvenReader["read"] = (space, key, since) =>
     readSince(source, space, key, since).catch((error: unknown) => {
       // Only the parties to a unit and to its order may read these two records.
       const isPrivate = space.number === units.number || space.number === orders.number;
-      if (!isPrivate || !isReadDenied(error)) record(error);
+      if (!isPrivate || !isReadDenied(error)) recordFailure(error);
       throw error;
     });
+
   let authenticity: Authenticity;
   let request: Omit<ProductRequest, "asParty"> | undefined;
   if ("piece" in subject || "batch" in subject) {
-    const item = await proveBatchItem(source, subject).catch(record);
+    const item = await proveBatchItem(source, subject).catch(recordFailure);
     if (item !== undefined && !("lot" in item)) return await readPassport(source, { unit: item.id }, options);
+
     authenticity = await verifyBatchItem({ read }, subject, item);
     request = item && { id: item.id, unit: item.unit, thread: undefined, batchItem: item };
   } else {
-    const history = await readHistory(source, subject, asParty).catch(record);
+    const history = await readHistory(source, subject, asParty).catch(recordFailure);
     const viewer = asParty ? source.viewer : undefined;
     authenticity = await verifyAuthenticity({ read, viewer }, history?.subject ?? withoutPresence(subject));
-    if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND")) {
-      failure = undefined;
-    } else {
-      request = history?.item;
-    }
+
+    const isUnknownUnit =
+      authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND");
+    if (isUnknownUnit) failure = undefined;
+    else request = history?.item;
   }
+
   let product: Product | undefined;
   if (failure === undefined && request !== undefined) {
     onResult?.(authenticity);
-    product = await readProduct(source, { ...request, asParty }, authenticity.recalls).catch(record);
+    product = await readProduct(source, { ...request, asParty }, authenticity.recalls).catch(recordFailure);
   }
+
   // N-378: the records of a later version can look forged to this client.
-  if (failure === undefined || failure.code === "UNPROVEN") await proveKnownVersion(source).catch(record);
+  if (failure === undefined || failure.code === "UNPROVEN") {
+    await proveKnownVersion(source).catch(recordFailure);
+  }
+
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
   return { authenticity: withUnprovenRecord(authenticity, id, failure), product: undefined, failure };
@@ -118,12 +127,14 @@ async function readHistory(source: PassportSource, subject: AuthenticitySubject,
   if (id === undefined || proven?.value === undefined) {
     return { subject: withoutPresence(subject), item: undefined };
   }
+
   const { value: unit, time } = proven;
   // N-820: the proven entry decides whether there must be a digital thread, whatever the node answers.
-  const thread =
-    unit.passport === "open" || asParty ? await unlessRestricted(unit, source.thread(id)) : undefined;
+  const mayHaveThread = unit.passport === "open" || asParty;
+  const thread = mayHaveThread ? await unlessRestricted(unit, source.thread(id)) : undefined;
   const item = { id, unit: thread?.unit ?? unit, thread };
   if (!("seal" in subject) || subject.challenge?.kind !== "executed") return { subject, item };
+
   const { height } = subject.challenge;
   // The kind and height of an event are proven even if its fields are private.
   const event =
@@ -133,8 +144,10 @@ async function readHistory(source: PassportSource, subject: AuthenticitySubject,
     const detail = "the unit's records do not have the challenge";
     return { subject: { seal: subject.seal, challenge: { kind: "failed", detail } } as const, item };
   }
+
   const isRecent = event.time >= time || durationBetween(event.time, time) <= PRESENCE_AGE_MAX;
-  return { subject: isRecent && event.height === height ? subject : withoutPresence(subject), item };
+  const showsPresence = isRecent && event.height === height;
+  return { subject: showsPresence ? subject : withoutPresence(subject), item };
 }
 
 async function unitOf(source: PassportSource, subject: AuthenticitySubject): Promise<Id<"unit"> | undefined> {

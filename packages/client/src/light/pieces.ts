@@ -85,16 +85,24 @@ export async function proveBatchItem(
     "piece" in subject ? unitOfPiece(source.chain.hasher, subject.piece) : toId("unit", subject.batch);
   const converted = "piece" in subject ? (await source.read(publicUnits, id)).value : undefined;
   if (converted !== undefined) return { id, unit: converted };
+
   const { value: batch } = await source.read(batches, batchOf(subject));
   if (batch === undefined) return undefined;
+
   const { serial, lot, isVoid } =
     "piece" in subject
       ? await provePiece(source, subject.piece, batch)
       : { serial: batch.number, lot: subject.batch, isVoid: batch.isReversed === true };
   const { bestBefore } = (await source.read(publicLots, lot)).value ?? {};
+
   const { passport, version, maker, madeOn, verdict } = batch;
   const unit: PublicUnit = {
-    ...{ passport, version, maker, madeOn, serial, bestBefore },
+    passport,
+    version,
+    maker,
+    madeOn,
+    serial,
+    bestBefore,
     batch: batchOf(subject),
     partName: batch.partName,
     quality: verdict,

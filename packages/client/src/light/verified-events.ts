@@ -57,23 +57,31 @@ function taker<T>(items: readonly T[]): (count: number) => readonly T[] {
 function verifyPage(light: LightClient, page: EventsProofResponse, start: Position) {
   const takeReceipts = taker(page.receipts);
   const takeEvents = taker(page.events);
+
   const items: Item[] = [];
   let next = start;
   for (const { header, receiptCount, included, siblings } of page.blocks) {
     const { height } = header;
     if (height !== next.height) throw light.unproven(`got block ${height}, expected block ${next.height}`);
+
     let index = next.events;
     const digests = takeReceipts(included).map(({ eventCount, ...receipt }) => {
       const { kind, cause, time } = receipt;
-      const [txid, timer] = kind === "timer" ? [undefined, cause] : [toTxid(cause), undefined];
+      const txid = kind === "timer" ? undefined : toTxid(cause);
+      const timer = kind === "timer" ? cause : undefined;
       const events = takeEvents(eventCount);
-      for (const proven of events) items.push({ height, index: ++index, time, txid, timer, proven });
+      for (const proven of events) {
+        index++;
+        items.push({ height, index, time, txid, timer, proven });
+      }
+
       return receiptDigest(light.chain, catalog, {
         ...receipt,
         events: events.map((it) => digestOfEvent(light, it)),
       });
     });
     verifyReceipts(light, header, { count: receiptCount, first: next.receipt, items: digests, siblings });
+
     const end = next.receipt + digests.length;
     next = end < receiptCount ? { height, receipt: end, events: index } : startOf(height + 1);
   }
@@ -146,24 +154,33 @@ export async function* readVerifiedEvents(
   const { apis, signal = new AbortController().signal, retryTimer = systemTimer } = options;
   const nodes = apis.map((api) => ({ api, light: new LightClient(api, trusted, options.light) }));
   const feed = new VerifiedFeed(options);
+
   let attempt = 0;
   let failures = 0;
-  let lasting = 0;
+  let lastingFailures = 0;
   while (!signal.aborted) {
     const node = nodes[attempt % nodes.length];
     if (node === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+
     try {
       yield* await feed.readPage(node.api, node.light);
-      [failures, lasting] = [0, 0];
+      failures = 0;
+      lastingFailures = 0;
       if (feed.isAtEnd) await retryTimer.sleep(POLL_MS, signal);
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ApiError || error instanceof ClientError)) throw error;
-      if (isLasting(error) && ++lasting >= FAILED_ROUNDS_MAX * nodes.length) throw error;
+      if (isLasting(error)) {
+        lastingFailures++;
+        if (lastingFailures >= FAILED_ROUNDS_MAX * nodes.length) throw error;
+      }
+
       options.onDisconnect?.(error);
       attempt++;
       const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
-      await retryTimer.sleep(backoffMs(failures++, retryAfterMs, retryTimer), signal);
+      const delayMs = backoffMs(failures, retryAfterMs, retryTimer);
+      failures++;
+      await retryTimer.sleep(delayMs, signal);
     }
   }
 }

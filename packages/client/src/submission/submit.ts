@@ -169,6 +169,7 @@ export class Submitter {
     const { nodes } = this;
     const { transaction, wait, signal } = submission;
     const f = copies === undefined ? 0 : this.f;
+
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
     let failures = 0;
     let denials = 0;
@@ -179,6 +180,7 @@ export class Submitter {
       const sending = sendTo(node, submission).catch(expectedError);
       const others = [...nodes.slice(at + 1), ...nodes.slice(0, at)];
       const copying = copies?.send(others, f);
+
       const attempt = await sending;
       const error = attempt instanceof Error ? attempt : undefined;
       if (!(attempt instanceof Error) && (wait === "received" || attempt.kind !== "received")) {
@@ -186,20 +188,26 @@ export class Submitter {
         if (attempt.kind === "received") await copying;
         return attempt;
       }
+
       // This node may lack the transaction, so another takes its place before the backoff.
       void copies?.send(others, f + 1);
+
       if (error !== undefined && error.code !== "ABORTED") cause = error;
       // A node that responded with "still pending" has not failed, so reset the backoff.
       failures = error === undefined ? 0 : failures + 1;
       denials = isDenial(attempt, node) ? denials + 1 : 0;
       if (isOverBudget(attempt)) overBudget.add(node);
       else overBudget.delete(node);
+
       // A minority of the nodes cannot end the retries, and every node is tried first.
-      if (2 * overBudget.size > nodes.length && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length)) {
+      const isMajorityOverBudget = 2 * overBudget.size > nodes.length;
+      if (isMajorityOverBudget && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length)) {
         throw await budgetError(must([...overBudget][0], "a node"), submission);
       }
+
       if (denials < nodes.length) await this.backOff(submission, failures, error);
     }
+
     throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
   }
 

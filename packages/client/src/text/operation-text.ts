@@ -174,7 +174,8 @@ function textToJson(shape: Shape, text: string): unknown {
     case "integer":
       return /^-?\d{1,16}$/.test(text) ? Number(text) : text;
     case "boolean":
-      return text === "true" ? true : text === "false" ? false : text;
+      if (text === "true") return true;
+      return text === "false" ? false : text;
     case "optional":
       return textToJson(shape.of, text);
     case "list": {
@@ -203,17 +204,14 @@ export function opFromTexts(
 ): Result<Op, OperationTextCode> {
   const operation = registry.operations.find((it) => it.name === name);
   if (operation === undefined) {
-    return reject("OPERATION_UNKNOWN", {
-      name,
-      ...suggest(
-        name,
-        registry.operations.map((it) => it.name),
-      ),
-    });
+    const names = registry.operations.map((it) => it.name);
+    return reject("OPERATION_UNKNOWN", { name, ...suggest(name, names) });
   }
+
   const known = Object.keys(operation.fields);
   const unknown = Object.keys(texts).find((field) => !known.includes(field));
   if (unknown !== undefined) return reject("FIELD_UNKNOWN", { name: unknown, ...suggest(unknown, known) });
+
   const json = Object.entries(operation.fields).map(([field, { shape }]): readonly [string, unknown] => {
     const text = texts[field];
     return [field, text === undefined ? undefined : textToJson(shape, text)];

@@ -44,6 +44,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
   async start(): Promise<{ api: number; metrics: number }> {
     const chain = await ChainReader.open(nodeLedger, path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
+
     let indexedHeight = 0;
     const onIndexed = (height: number): void => {
       indexedHeight = height;
@@ -52,6 +53,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
       indexSettings &&
       new IndexThread(indexSettings, path, { readFile, onIndexed, log: link.log }, link.indexFailed);
     index?.final(config.finalHeight);
+
     const server = await ApiServer.start({
       ...config,
       listen: api,
@@ -68,6 +70,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
         Math.max(0, server.finality.finalHeight - indexedHeight),
       );
     }
+
     lowerThreadPriority();
     const metricsServer = await startMetricsServer({
       ...(config.clientTimePercent && { clientTimePercent: config.clientTimePercent }),
@@ -78,6 +81,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
       limits,
       onFailure,
     });
+
     setStarted({ chain, server, metricsServer });
     return { api: server.port, metrics: metricsServer.port };
   },

@@ -78,8 +78,10 @@ export class BlockProver {
 
   /** The last height whose time is before `time`, or height 1 if there is none. */
   heightBefore(time: Nanos): number {
-    let [low, high]: [number, number] = [this.chain.first, this.head.height];
+    let low: number = this.chain.first;
+    let high: number = this.head.height;
     if (low > 1 && this.headAt(low).header.time >= time) throw new Problem("BLOCK_PRUNED", `${low - 1}`);
+
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       if (this.headAt(middle).header.time < time) low = middle;

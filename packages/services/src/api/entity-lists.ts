@@ -83,20 +83,25 @@ function sourceOf(
   text: string | undefined,
 ): Source {
   if (text === undefined) return { links: undefined, mentions: undefined };
+
   const parsed = fromBech32m(text);
   if (isRejection(parsed) || parsed.bytes.length !== ID_BYTES) {
     throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
   }
+
   const of = parsed.bytes;
   const everyLink = { of, audiences: LINK_AUDIENCES };
   if (viewer.seesEverything || viewer.is(of)) return { links: everyLink, mentions: undefined };
+
   const audiences = LINK_AUDIENCES.filter((it) => it !== "private" && viewer.canSeeAll(it));
   const sharedLinks = { links: { of, audiences }, mentions: undefined };
   if (viewer.canSeeAll(entity.visibility)) return sharedLinks;
+
   const isInRole = viewer.rightsIn(toId("acct", of))?.reads.includes(entity.name) === true;
   // N-557: the private links of designs would show a machine what its owner has ordered.
   const isOwnWork = viewer.isMachineOf(of) && viewer.isMachineOn(routeOf(entity));
   if (isInRole || isOwnWork) return { links: everyLink, mentions: undefined };
+
   const scan = { links: undefined, mentions: of };
   const from = catalog.entities.filter(isLinked).find((it) => it.idKind === parsed.prefix);
   const record = from && chain.view.get(from, toId(from.idKind, of));
@@ -123,11 +128,14 @@ export async function entityPage(
   const { links, mentions } = sourceOf(chain, viewer, entity, of);
   const isRestricted = !viewer.canSeeAll(entity.visibility);
   const cipher = isRestricted ? cursorCipher(chain, salts) : undefined;
+
+  const isFiltered = status !== undefined || isRestricted || entity.idKind === "job";
   const query = {
     after: after && (cipher?.decrypt(after) ?? after),
-    limit: status === undefined && !isRestricted && entity.idKind !== "job" ? limit : PAGE_MAX,
+    limit: isFiltered ? PAGE_MAX : limit,
   };
   const examined = await candidatePage(service, entity, links, query);
+
   const matches = (id: EntityId, record: unknown) =>
     record !== undefined &&
     // D-12: an unlisted part is found only by its id.
@@ -138,11 +146,13 @@ export async function entityPage(
     (status === undefined || statusOf(record) === status) &&
     viewer.canList(entity, id, record) &&
     (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));
+
   // Access rules read other records, so they have a budget of their own.
   const page = readPage(entity, examined, ({ id, record }) => ({
     id,
     record: matches(id, record) ? record : undefined,
   }));
+
   const found = page.items.filter((it) => it.record !== undefined);
   const items = found.slice(0, limit);
   const last = items.at(-1);

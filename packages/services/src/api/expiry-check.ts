@@ -73,7 +73,8 @@ export class ExpiryCheck {
   }
 
   private firstHeightAt(time: bigint, finalHeight: Height): number {
-    let [low, high]: [number, number] = [this.chain.first, finalHeight];
+    let low: number = this.chain.first;
+    let high: number = finalHeight;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       const { horizon, transactions } = this.block(middle);

@@ -102,9 +102,11 @@ export function connectToNode(
   const publish = (view: NodeView) => {
     latest = { view, at: performance.now() };
     next.resolve(view);
-    [next, waiting] = [Promise.withResolvers<NodeView>(), undefined];
+    next = Promise.withResolvers<NodeView>();
+    waiting = undefined;
     return handlers.publish(view);
   };
+
   const timeout = { ms: timeoutMs, error: (method: string) => new Error(method) };
   const rpc = new WorkerRpc<NodeMethods, ApiMethods>(port, {
     handlers: { ...handlers, publish },
@@ -120,6 +122,7 @@ export function connectToNode(
         ? new Problem("INTERNAL")
         : new Problem("NODE_UNRESPONSIVE", method, RETRY_AFTER);
     });
+
   return {
     // N-68: One call per submission, so that no client waits for another client's transactions to be admitted.
     async submit(transactions, client) {
@@ -128,6 +131,7 @@ export function connectToNode(
     },
     async view() {
       if (latest !== undefined && performance.now() - latest.at < VIEW_AGE_MS_MAX) return latest.view;
+
       waiting ??= Promise.race([next.promise, sleep(timeoutMs, undefined)]);
       const view = await waiting;
       if (view === undefined) throw new Problem("NODE_UNRESPONSIVE", "status", RETRY_AFTER);

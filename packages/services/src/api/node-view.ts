@@ -30,16 +30,19 @@ export interface NodeView {
 export function nodeViewOf(node: TouchmarkNode): NodeView {
   const { membership, transport, params } = node;
   const { loop, mempool, follower } = node.protocol;
+
   const time = node.clock.now();
   const { uncertainty, lanes: measured } = node.clocks.report;
   const lanes = measured.map((it) => ({ ...it, blocksBehind: loop.peerHeights.blocksBehind(it.key) }));
   const fresh = lanes.filter((it) => time - it.measuredAt <= params.clockSampleTtl);
   const samples = new Map(fresh.map((it) => [bytesToKey(it.key), it]));
+
   const connected = new Set([node, ...transport.connections].map((it) => bytesToKey(it.key)));
   const status = node.status();
   const absences = new Map(status.liveness.validators.map((it) => [bytesToKey(it.key), it.absence]));
   const versionOf = (key: PeerKey) =>
     connected.has(bytesToKey(key)) ? membership.versionOf(key) : undefined;
+
   const healthOf = (key: PeerKey): ValidatorHealth => {
     const isConnected = connected.has(bytesToKey(key));
     const version = versionOf(key);
@@ -59,6 +62,7 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       rulesDigest: version?.runningDigest,
     };
   };
+
   return {
     status,
     peers: node.peerManager.report,

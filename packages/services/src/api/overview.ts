@@ -63,25 +63,26 @@ export function namedValidatorOf(state: StateView, key: Uint8Array): NamedValida
  */
 export async function overviewOf(service: Service, isOperator: boolean): Promise<Overview> {
   const { link, chain, finality } = service;
-  const {
-    status,
-    network: { members, viewChanges, ...network },
-  } = await link.view();
+  const { status, network: networkView } = await link.view();
+  const { members, viewChanges, ...network } = networkView;
+
   const { view } = chain;
   const set = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
   const items = set.members.flatMap((key): OverviewValidator[] => {
     const record = view.get(validators, key);
     if (record === undefined) return [];
-    const item = {
-      ...namedValidatorOf(view, key),
-      status: record.status,
-      isInSet: set.current.some((it) => equalBytes(it, key)),
-      hasRecoveryKey: record.recovery !== undefined,
-      nextSecret: record.nextSecret,
-      health: isOperator ? members.find((it) => equalBytes(it.key, key))?.health : undefined,
-    };
-    return [item];
+    return [
+      {
+        ...namedValidatorOf(view, key),
+        status: record.status,
+        isInSet: set.current.some((it) => equalBytes(it, key)),
+        hasRecoveryKey: record.recovery !== undefined,
+        nextSecret: record.nextSecret,
+        health: isOperator ? members.find((it) => equalBytes(it.key, key))?.health : undefined,
+      },
+    ];
   });
+
   return {
     ...network,
     status: statusOf(service, status),

@@ -44,7 +44,7 @@ import { TransactionRateLimiter } from "./http/rate-limit.ts";
 import type { WebSettings } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink, ReloadableSettings } from "./node-link.ts";
-import { parameterTexts, type Route } from "./router.ts";
+import { parameterTexts, type Reply, type Route } from "./router.ts";
 import { loadRoutes } from "./routes/table.ts";
 import { Service } from "./service.ts";
 import { VersionHeaders } from "./version-headers.ts";
@@ -140,9 +140,11 @@ export class ApiServer {
     const scheduler = new Scheduler(options);
     const { web } = options;
     this.web = web && new WebApp(() => web.config, web.directory);
+
     this.finality = new FinalityTracker(chain, finalHeight);
     this.versionHeaders = new VersionHeaders(chain);
     const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
+
     const salts = { ...options.ledger, hasher };
     const ledger = fileLedgerOf(chain, this.finality, link);
     const log: NodeLink["log"] = (level, message, fields) => link.log(level, message, fields);
@@ -161,6 +163,7 @@ export class ApiServer {
       now: wallClock,
       log,
     });
+
     const { encryptionKeys = [] } = options;
     this.service = new Service({
       encryptionKeys,
@@ -178,6 +181,7 @@ export class ApiServer {
       salts,
       limits,
     });
+
     const { metrics, finality } = this;
     this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
     this.duration = metrics.histogram(
@@ -243,13 +247,17 @@ export class ApiServer {
     app.decorateRequest("release", undefined);
     app.decorateRequest("isUnlistedOrigin", false);
     app.decorateRequest("payer");
+
     // Unlike onResponse, this hook also runs if the client has disconnected.
     app.addHook("onSend", (request, reply, _, done) => {
       const isAdmitted = request.release !== undefined;
       this.finish(request, reply);
-      if (isAdmitted || reply.statusCode < 400 || request.origin?.isLocal) done();
-      else void this.chargeRejection(request, reply).then(() => done(), done);
+
+      const isUnpaidRejection = !isAdmitted && reply.statusCode >= 400 && !request.origin?.isLocal;
+      if (isUnpaidRejection) void this.chargeRejection(request, reply).then(() => done(), done);
+      else done();
     });
+
     for (const route of routes) {
       app.route<RouteTypes>({
         method: route.method,
@@ -262,9 +270,9 @@ export class ApiServer {
           this.admit(route, request, done);
         },
         handler: async (request, reply) => {
-          if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path)) {
-            await this.awaitReplay();
-          }
+          const isReplaying = this.finality.finalHeight < this.replayHeight;
+          if (isReplaying && !STATUS_PATHS.includes(route.path)) await this.awaitReplay();
+
           await this.schedule(request.payer, request.body?.length ?? 0, () =>
             this.handle(route, request, reply),
           );
@@ -358,9 +366,11 @@ export class ApiServer {
     const { authorization } = headers;
     const { source, host } = request.origin;
     this.versionHeaders.addTo(reply, this.finality.finalHeight);
+
     const body = decodeBody(request.body, headers, route.body);
     const isSubmission = payer.group === "submit" || payer.group === "batch";
     if (isSubmission) this.rateLimiter.admit(source, Array.isArray(body) ? body.length : 1);
+
     const client = {
       address: source,
       payer,
@@ -378,25 +388,32 @@ export class ApiServer {
     const run = () => route.run(this.service, { path, query, body, client });
     // N-100: a submission that waits for finality holds only its body, which its request slot has counted.
     const result = await (isSubmission ? run() : inTurn("handler", run));
+
     // N-173: tells the SDK that a signed-in caller may get more.
-    if (
+    const mayGetMore =
       route.visibility === "filtered" &&
       this.service.access === "members" &&
-      client.caller.kind === "anonymous"
-    ) {
-      reply.headers(ASK_FOR_TOKEN);
-    }
+      client.caller.kind === "anonymous";
+    if (mayGetMore) reply.headers(ASK_FOR_TOKEN);
+
     if (result.kind === "json") {
       sendText(reply, result.status, "application/json", JSON.stringify(result.json));
-      return;
-    }
-    if (result.kind === "csv") {
+    } else if (result.kind === "csv") {
       sendText(reply.headers(result.headers), 200, CSV_TYPE, result.text);
-      return;
+    } else {
+      await this.sendStream(result, request, reply);
     }
+  }
+
+  private async sendStream(
+    result: Extract<Reply, { readonly kind: "stream" }>,
+    request: FastifyRequest<RouteTypes>,
+    reply: FastifyReply,
+  ): Promise<void> {
     // A stream gives up its slot, because each kind of stream applies its own limits.
     const { status, headers: streamHeaders } = result.head;
     this.finish(request, reply.code(status));
+
     const response = reply.hijack().raw;
     // A pipelined request has no socket yet, and its response would never report that the client has left.
     if (response.socket === null || response.destroyed) {
@@ -404,6 +421,7 @@ export class ApiServer {
       result.abandon?.();
       return;
     }
+
     // The reply holds the CORS headers.
     for (const [name, value] of Object.entries(reply.getHeaders())) {
       if (value !== undefined) response.setHeader(name, value);

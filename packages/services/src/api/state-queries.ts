@@ -51,6 +51,7 @@ export async function entryPage<K, V>(
   if (after !== undefined && afterKey === undefined) {
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
   }
+
   const prefix = concatBytes(start, keyPrefix);
   const scanned = Math.min(limit + 1, Math.ceil(SCAN_BYTES_MAX / space.value.maxBytes));
   // Decoding comes last, so that a request that waits for its next scan holds little of the heap.
@@ -59,7 +60,10 @@ export async function entryPage<K, V>(
     id: decodeStored(space.key, key, space.name),
     record: decodeStored(space.value, value, space.name),
   });
-  for (let [last, bytes] = [afterKey, 0]; ;) {
+
+  let last = afterKey;
+  let bytes = 0;
+  for (;;) {
     const range = { prefix, after: last && concatBytes(start, last), limit: scanned };
     const found = await inTurn("storage", () => chain.entries(range));
     for (const { key, value } of found) {

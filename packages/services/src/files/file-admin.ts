@@ -40,12 +40,14 @@ export async function executeFileAdmin(service: FileService, request: FileAdminR
     const failure = maintenance.failure?.slice(0, FAILURE_CHARS_MAX);
     return { files: totals.files, overdue, failure } satisfies FileHealth;
   }
+
   if (request.kind === "fileStatus") {
     const error = await maintenance.sweep();
     if (error !== undefined) return { ok: false, message: `The file store failed: ${error}` };
     const activity = { fetching: replicator.size, scrubbing: maintenance.isScrubbing };
     return { ok: true, ...telemetry.totals, ...activity, blocked: blocked.all };
   }
+
   if (request.kind === "fileScrub") {
     void maintenance.scrub();
     return {
@@ -53,12 +55,15 @@ export async function executeFileAdmin(service: FileService, request: FileAdminR
       message: "Verifying every stored file. The node logs the result and repairs bad copies.",
     };
   }
+
   const digest = bytesToHex(request.digest);
   const isBlocked = request.kind === "fileBlock";
   if (!isBlocked && !blocked.has(request.digest)) return { ok: false, message: `${digest} is not blocked.` };
+
   blocked.set(request.digest, isBlocked);
   telemetry.log("info", isBlocked ? "file blocked" : "file unblocked", { digest });
   void maintenance.sweep();
+
   const message = isBlocked
     ? `Blocked ${digest}. This node deletes its copy. Other nodes keep theirs.`
     : `Unblocked ${digest}.`;

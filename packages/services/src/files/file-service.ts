@@ -53,6 +53,7 @@ export class FileService {
     const blocked = new BlockList(settings.blockList);
     const telemetry = new FileTelemetry(metrics, log);
     const local = new LocalCopies({ store, partials, blocked, telemetry });
+
     const receiving = { network, ledger, throttle: new Throttle(bytesPerSecond) };
     const peers = new FilePeers(receiving);
     const replicates = async () =>
@@ -60,6 +61,7 @@ export class FileService {
     const parts = { local, partials, blocked, peers, telemetry, replicates, signal: this.closing.signal };
     const replicator = new Replicator({ ...parts, onIncomplete: () => this.maintenance.sweepSoon() });
     metrics.sampledGauge("file_fetches", "Files being fetched or waiting to be", () => replicator.size);
+
     this.ledger = ledger;
     this.network = network;
     this.blocked = blocked;
@@ -68,14 +70,17 @@ export class FileService {
     this.replicator = replicator;
     this.sending = new Throttle(bytesPerSecond);
     this.clientPeers = new FilePeers(receiving);
+
     this.downloads = new Downloads({
       local,
       peers: this.clientPeers,
       onMissing: (it) => replicator.want(it),
     });
+
     // If the offer fails, the peers' next sweep finds the file.
     const onStored = (file: Content) => void peers.holdersOfEach([file], true).catch(() => undefined);
     this.uploads = new Uploads({ ...parts, onStored });
+
     this.maintenance = new Maintenance({
       ...parts,
       ledger,

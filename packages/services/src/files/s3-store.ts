@@ -143,6 +143,7 @@ export class S3Store implements FileStore {
         throw this.failure(request, `no credentials (${error})`);
       },
     );
+
     if (this.signingKeys.size > SIGNING_KEYS_MAX) this.signingKeys.clear();
     const key = content === undefined ? "" : `/${this.prefix}${nameOf(content)}`;
     const { url, headers } = await new AwsV4Signer({
@@ -158,6 +159,7 @@ export class S3Store implements FileStore {
     }).sign();
     // Unsigned, because `fetch` extends this header in a range request.
     headers.set("accept-encoding", "identity");
+
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
     const response = await fetch(url, { method, headers, body, redirect: "error", signal: timeout.signal })
@@ -165,6 +167,7 @@ export class S3Store implements FileStore {
         throw this.failure(request, `${(error instanceof Error && error.cause) || error}`);
       })
       .finally(() => clearTimeout(timer));
+
     if (response.ok || accepts.includes(response.status)) return response;
     const code = parseXml(await response.text())("Error/Code");
     throw this.failure(request, [`status ${response.status}`, ...code].join(" "));

@@ -37,6 +37,7 @@ export async function sweep(parts: SweepParts): Promise<void> {
   // A node that is behind, such as after a restore, does not know the records of its newest files.
   const { isCaughtUp, isValidator } = await network.status();
   const replicates = await parts.replicates();
+
   const totals = { files: 0, bytes: 0 };
   const report = throttled((step) => telemetry.log("info", "sweeping the file store", { step }));
   let checked = 0;
@@ -49,10 +50,12 @@ export async function sweep(parts: SweepParts): Promise<void> {
     checked += batch.length;
     report(`checked ${checked} stored files`);
   }
+
   for (const name of await partials.names()) {
     const isGarbage = isCaughtUp && !(await isInTransfer(parts, name));
     if (isGarbage || (await partials.isAbandoned(name))) await partials.remove(name);
   }
+
   const { missing, available } = await fetchMissing(
     parts,
     replicates ? missingFiles(parts, report) : [],

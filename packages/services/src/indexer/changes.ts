@@ -5,7 +5,7 @@ import { type EventName, type Named, type Receipt, registry, type StateView } fr
 import { DOMAINS } from "../domains.ts";
 import { refreshDesigns } from "./catalogue/catalogue.ts";
 import { type CompactRow, eventRow, insertEvents, type Strings } from "./compact-rows.ts";
-import { type Condition, insert, queryEach, textIn } from "./database.ts";
+import { type Condition, insert, queryEach, type Sql, textIn } from "./database.ts";
 import { combineRules, type ReceiptRule, timeOfReceipt } from "./event-rule.ts";
 import { historyRows, type NamedId } from "./history.ts";
 import { idText, indexedEntities, storedId } from "./ids.ts";
@@ -34,6 +34,35 @@ interface ReceiptRows {
   readonly table: string;
   readonly rule: ReceiptRule;
   readonly rows: NewRow[];
+}
+
+/** Marks the metadata files of these versions as due for reading. */
+async function queueMetadata(sql: Sql, found: readonly FoundRecord[]): Promise<void> {
+  const digests = found
+    .flatMap((it) => it.rows.details["versions"] ?? [])
+    .flatMap((it) => [it["meta_digest"], it["process_digest"]])
+    .filter((digest) => digest !== undefined);
+  const rows = digests.map((digest) => ({ digest, status: "missing", attempts: 0, retry_at: 0 }));
+  await insert(sql, "metadata", rows, "ON CONFLICT DO NOTHING");
+
+  // The event may have attached the file.
+  const retry =
+    "UPDATE metadata SET attempts = 0, retry_at = 0 WHERE digest IN (?) AND retry_at > 0 AND status = 'missing'";
+  await queryEach(sql, retry, digests);
+}
+
+async function refreshCatalogue(
+  strings: Strings,
+  state: StateView,
+  found: readonly FoundRecord[],
+): Promise<void> {
+  const versions = found.filter((it) => it.kind === "vers");
+  await writePartTitles(strings, versions);
+  const versionIds = versions.map((it) => it.text);
+  await addMetadataTitles(strings, "id", versionIds);
+
+  const designIds = found.filter((it) => it.kind === "dsgn").map((it) => it.text);
+  await refreshDesigns(strings.sql, state, designIds);
 }
 
 export class Changes {
@@ -101,6 +130,16 @@ export class Changes {
 
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
   async write(strings: Strings, state: StateView): Promise<void> {
+    await this.writeEventRows(strings);
+    await this.mentionDependants(strings.sql);
+
+    const { found, missing } = this.readRecords(state);
+    await writeRecords(strings, state, found, missing);
+    await queueMetadata(strings.sql, found);
+    await refreshCatalogue(strings, state, found);
+  }
+
+  private async writeEventRows(strings: Strings): Promise<void> {
     const { sql } = strings;
     await insertEvents(strings, this.events);
     await strings.number(this.history, ["record"]);
@@ -112,37 +151,15 @@ export class Changes {
       [...this.counts].map(([kind, total]) => ({ kind, total })),
       "ON CONFLICT (kind) DO UPDATE SET total = event_counts.total + excluded.total",
     );
+  }
+
+  private async mentionDependants(sql: Sql): Promise<void> {
     for (const [statement, ...parameters] of this.dependants.values()) {
       for (const row of await sql.query(statement, parameters)) {
         const kind = textIn(row, "kind");
         this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
       }
     }
-    const { found, missing } = this.readRecords(state);
-    await writeRecords(strings, state, found, missing);
-    const metadata = found
-      .flatMap((it) => it.rows.details["versions"] ?? [])
-      .flatMap((it) => [it["meta_digest"], it["process_digest"]])
-      .filter((digest) => digest !== undefined)
-      .map((digest) => ({ digest, status: "missing", attempts: 0, retry_at: 0 }));
-    await insert(sql, "metadata", metadata, "ON CONFLICT DO NOTHING");
-    // The event may have attached the file.
-    const retry =
-      "UPDATE metadata SET attempts = 0, retry_at = 0 WHERE digest IN (?) AND retry_at > 0 AND status = 'missing'";
-    await queryEach(
-      sql,
-      retry,
-      metadata.map((it) => it.digest),
-    );
-    const versions = found.filter((it) => it.kind === "vers");
-    await writePartTitles(strings, versions);
-    const ids = versions.map((it) => it.text);
-    await addMetadataTitles(strings, "id", ids);
-    await refreshDesigns(
-      sql,
-      state,
-      found.filter((it) => it.kind === "dsgn").map((it) => it.text),
-    );
   }
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {

@@ -272,14 +272,18 @@ export class IndexWriter {
     const { chain, sql } = this;
     // Every final block has been executed, so no cached entry is older than a block of this group.
     const state = cachedView(chain.view);
+
     let changes = new Changes();
     let statements = new StatementRows();
     let hasWritten = false;
     const write = async () => {
       await changes.write(this.strings, state);
       await statements.write(sql);
-      [changes, statements, hasWritten] = [new Changes(), new StatementRows(), true];
+      changes = new Changes();
+      statements = new StatementRows();
+      hasWritten = true;
     };
+
     const last = Math.min(finalHeight, from + GROUP_BLOCKS_MAX);
     let height = Height.of(from);
     let receipts = 0;
@@ -287,6 +291,7 @@ export class IndexWriter {
       const next = Height.of(height + 1);
       if (!this.hasBlock(next)) break;
       height = next;
+
       let position = 0;
       for (const receipt of chain.receipts(height)) {
         receipts++;
@@ -298,6 +303,7 @@ export class IndexWriter {
       }
     }
     await write();
+
     for (const { name, isHistory } of TABLES) {
       if (isHistory) await sql.query(`DELETE FROM ${name} WHERE height < ?`, [chain.first]);
     }

@@ -91,6 +91,7 @@ export async function unitsOfLot<T>(
   const [digest, ...path] = (range.after ?? "").split("-");
   const family = families.get(`${root} ${digest}`) ?? (await readFamily(sql, trace));
   const { ids } = family;
+
   const lots: Level = function* (_, from) {
     for (let at = lowerBound(ids, from); at < ids.length; at++) yield { id: ids[at] };
   };
@@ -102,6 +103,7 @@ export async function unitsOfLot<T>(
     }
   };
   const units: Level = (job, from) => rowsFrom(sql, ["SELECT id FROM units WHERE job = ?", job], "id", from);
+
   const { items, next } = await unitPage([lots, jobs, units], { ...range, after: path.join("-") }, pick);
   if (next !== undefined) cacheFamily(`${root} ${family.digest}`, family);
   return { items, next: next && `${family.digest}-${next}` };

@@ -24,8 +24,10 @@ export function typoPattern(word: string): string | undefined {
   if (!MAY_HAVE_TYPO.test(word)) return undefined;
   const letters = [...word];
   const variants = letters.map((letter, at) => {
-    const [before, next = "", rest] = [letters.slice(0, at), letters[at + 1], letters.slice(at + 2)];
-    return `${before.join("")}(?:[^ ]?${next}|[^ ]${letter}${next}|${next}${letter})${rest.join("")}`;
+    const before = letters.slice(0, at).join("");
+    const next = letters[at + 1] ?? "";
+    const rest = letters.slice(at + 2).join("");
+    return `${before}(?:[^ ]?${next}|[^ ]${letter}${next}|${next}${letter})${rest}`;
   });
   return `(?:${variants.join("|")})`;
 }

@@ -40,37 +40,45 @@ interface Matching {
   readonly test: Condition;
 }
 
+function range(...[select, ...parameters]: Condition): Condition {
+  return [`${select} LIMIT ${RANGE_ROWS_MAX}`, ...parameters];
+}
+
 function matching(kind: string, text: string, isPrefix: boolean): Matching {
-  const range = (...[select, ...parameters]: Condition): Condition => [
-    `${select} LIMIT ${RANGE_ROWS_MAX}`,
-    ...parameters,
-  ];
   if (isPrefix) {
     return {
       ranges: [range("SELECT id FROM records WHERE id >= ? AND id < ? ORDER BY id", text, `${text}~`)],
       test: [`substr(r.id, 1, ${text.length}) = ?`, text],
     };
   }
+
   const key = nameKey(text);
-  if (kind === "vers" || kind === "dsgn") {
-    // A retired design must not make the title of an available one ambiguous.
-    const column = kind === "vers" ? "version" : "id";
-    const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = ? AND d.is_available =
+  return kind === "vers" || kind === "dsgn" ? matchingTitle(kind, key) : matchingName(kind, key);
+}
+
+function matchingTitle(kind: "vers" | "dsgn", key: string): Matching {
+  // A retired design must not make the title of an available one ambiguous.
+  const column = kind === "vers" ? "version" : "id";
+  const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = ? AND d.is_available =
       COALESCE((SELECT 1 FROM designs WHERE title_key = ? AND is_available = 1 LIMIT 1), 0)`;
-    const design = kind === "vers" ? "v.design" : "r.id";
-    // The table `designs` has only listed versions.
-    const unlisted = `SELECT w.${kind === "vers" ? "id" : "design"} AS id FROM metadata t CROSS JOIN versions w
+  const design = kind === "vers" ? "v.design" : "r.id";
+
+  // The table `designs` has only listed versions.
+  const unlisted = `SELECT w.${kind === "vers" ? "id" : "design"} AS id FROM metadata t CROSS JOIN versions w
       WHERE t.title_key = ? AND w.meta_digest = t.digest AND w.is_listed = 0`;
-    return {
-      ranges: [range(`${titled} ORDER BY d.number DESC`, key, key), range(unlisted, key)],
-      test: [
-        `(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`,
-        key,
-        key,
-        key,
-      ],
-    };
-  }
+
+  return {
+    ranges: [range(`${titled} ORDER BY d.number DESC`, key, key), range(unlisted, key)],
+    test: [
+      `(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`,
+      key,
+      key,
+      key,
+    ],
+  };
+}
+
+function matchingName(kind: string, key: string): Matching {
   const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
   const titled = `SELECT o.id FROM metadata t CROSS JOIN versions w CROSS JOIN records o
     WHERE t.title_key = ? AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = ?`;
@@ -78,6 +86,7 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
     (column) => `SELECT o.id FROM (SELECT id FROM parts WHERE ${column} = ? LIMIT ${RANGE_ROWS_MAX}) w
       CROSS JOIN records o WHERE o.version = w.id AND o.kind = ?`,
   );
+
   return {
     ranges: [named, titled, ...numbered].map((it) => range(it, key, kind)),
     test: ["? IN (r.name_key, m.title_key, p.number_key, p.label_key)", key],
@@ -142,20 +151,20 @@ export async function findNames(
   const kind = entity.idKind;
   const isPrefix = new RegExp(`^${kind}1[02-9ac-hj-np-z]+$`).test(text);
   const seesAll = viewer.canSeeAll(entity.visibility);
-  if (
-    !seesAll &&
-    listAudienceOf(entity.visibility) !== "public" &&
-    viewer.participant === undefined &&
-    !viewer.isMachineOn(routeOf(entity))
-  ) {
-    throw viewer.denial();
-  }
+  const maySearch =
+    seesAll ||
+    listAudienceOf(entity.visibility) === "public" ||
+    viewer.participant !== undefined ||
+    viewer.isMachineOn(routeOf(entity));
+  if (!maySearch) throw viewer.denial();
+
   const named = matching(kind, text, isPrefix);
   const { ranges, test } =
     kind === "lot" && party ? await withMappedStock({ sql, state, viewer }, party, text, named) : named;
   // The records of other participants must not hide the party's own.
   const isCrowded = party !== undefined && (await reachesLimit(sql, ranges, RANGE_ROWS_MAX));
   const own = isCrowded ? await recordRanges(sql, kind, { party, limit: RANGE_ROWS_MAX }) : [];
+
   const [ids, ...parameters] = unionOf([...ranges, ...own]);
   const [matches, ...testParameters] = test;
   // Not a parameter, because SQLite compiles a statement again when its limit is bound.
@@ -170,6 +179,7 @@ export async function findNames(
      ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ${limit}`,
     [...parameters, ...testParameters, party === undefined ? "" : accountText(party)],
   );
+
   const held = kind === "rcll" && isPrefix ? await heldNotices(sql, viewer, text) : [];
   const isVisible = (row: Row) => {
     if (held.includes(textIn(row, "id"))) return true;
@@ -178,17 +188,23 @@ export async function findNames(
     if (kind === "unit" && viewer.isPartyTo(unitDetails, toId("unit", id), undefined)) return true;
     return seesAll || viewer.canList(entity, id, state.get(entity, id));
   };
-  const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
-  const isResponsible = (row: Row) =>
-    kind === "lot" && isResponsibleFor(state, party, storedId("lot", textIn(row, "id")));
   const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
   const current = kind === "vers" && !isPrefix ? currentVersions(visible) : visible;
+
+  const isResponsible = (row: Row) =>
+    kind === "lot" && isResponsibleFor(state, party, storedId("lot", textIn(row, "id")));
   const responsible = rows.filter(isResponsible);
   // The many lots that were split off a batch have its number, and must not hide it or another batch.
   const ownBatches = responsible.filter((it) => state.get(batches, storedId("lot", textIn(it, "id"))));
-  const items = [
-    ...new Set([...ownBatches, ...current.filter((it) => it["is_entry"]), ...current, ...responsible]),
-  ]
+  const ranked = new Set([
+    ...ownBatches,
+    ...current.filter((it) => it["is_entry"]),
+    ...current,
+    ...responsible,
+  ]);
+
+  const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
+  const items = [...ranked]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));

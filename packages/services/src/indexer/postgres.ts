@@ -28,10 +28,12 @@ export async function openPostgres(url: string): Promise<Database> {
     statement_timeout: READ_TIMEOUT_MS,
     query_timeout: READ_TIMEOUT_MS,
   });
+
   // Without a listener, a lost idle connection would crash the thread. The next statement reports the loss.
   writer.on("error", () => undefined);
   readers.on("error", () => undefined);
   const close = async () => void (await Promise.allSettled([writer.end(), readers.end()]));
+
   try {
     await writer.connect();
     const { rows } = await writer.query(
@@ -41,6 +43,7 @@ export async function openPostgres(url: string): Promise<Database> {
     if (rows[0]?.locked !== true) {
       throw new Error("another node writes to this database; give each node its own database in index.url");
     }
+
     // Even with IF NOT EXISTS, this needs a privilege that the owner of an existing schema may lack.
     if (rows[0]?.exists !== true) await writer.query(`CREATE SCHEMA ${SCHEMA}`);
     return {

@@ -92,11 +92,13 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   // A hold that another record manages is created and emptied without events of its own.
   const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";
   if (record === undefined || isManagedHold) return undefined;
+
   const specifics = specificsOf(state, { kind, id }, text);
   const { name, version, held, details, related = [] } = specifics;
   const parties = [...partiesIn(entity.value.shape, record), ...partiesByRole(specifics.parties ?? {})];
   const stated = fieldOf(record, "status");
   const status = typeof stated === "string" ? stated : undefined;
+
   return {
     record,
     listing: { name, version, status, ...specifics.listing },

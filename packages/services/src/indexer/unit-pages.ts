@@ -35,8 +35,10 @@ export async function* rowsFrom(
   from: string,
 ): AsyncIterable<Row> {
   const statement = `${select} AND ${column} > ? ORDER BY ${column} LIMIT ?`;
+
   // `from` is shorter than an id, so the comparison includes the id that starts with it.
-  for (let [after, limit] = [from, CHUNK_ROWS.first]; ; limit = Math.min(2 * limit, CHUNK_ROWS.max)) {
+  let after = from;
+  for (let limit = CHUNK_ROWS.first; ; limit = Math.min(2 * limit, CHUNK_ROWS.max)) {
     const rows = await sql.query(statement, [...parameters, after, limit]);
     yield* rows;
     const last = rows[limit - 1];

@@ -50,6 +50,23 @@ function conversationOf({ topic, author, to }: MessageHeader): MessageFilter {
   return { kinds: [topic.kind], author, recipient: to, subject: subjectOf(topic) };
 }
 
+/** Selects the author's quota. */
+function standingOf(
+  state: RuleContext["state"],
+  { author, from }: MessageHeader,
+): keyof typeof MESSAGE_QUOTAS.author {
+  const participant = state.get(participants, author);
+  const isAdmitted =
+    participant !== undefined && (isCustomer(participant) || participant.suspendedFrom === "ADMITTED");
+  // `from` is the author, or the company for which it writes.
+  const isPaying =
+    state.get(payingCustomers, from) === true || state.get(participants, from)?.memberSince !== undefined;
+
+  if (participant?.memberSince !== undefined) return "verified";
+  if (!isAdmitted) return "unverified";
+  return isPaying ? "admitted" : "unpaid";
+}
+
 export class Mailboxes {
   readonly store: MessageStore;
   private readonly context: () => RuleContext;
@@ -66,6 +83,7 @@ export class Mailboxes {
     const context = this.context();
     const { header } = message;
     const id = messageId(context, header);
+
     const isReply = () =>
       this.store.usage({ kinds: ["enquiry"], author: header.to, recipient: header.from }).count > 0;
     const isHeld = this.store.has(id);
@@ -74,6 +92,7 @@ export class Mailboxes {
     const reviewAt = nextReview(context, header);
     if (reviewAt === undefined) return "MESSAGE_DENIED";
     if (this.isBlocked(header, arrival)) return "MESSAGE_BLOCKED";
+
     const replaced = REPLACING.includes(header.topic.kind)
       ? this.store.find(conversationOf(header))
       : undefined;
@@ -82,8 +101,10 @@ export class Mailboxes {
       const order = Number(header.sentAt - earlier.sentAt) || compareBytes(id, messageId(context, earlier));
       if (order < 0) return "MESSAGE_OUTDATED";
     }
+
     const growth = sizeOf(message) - (replaced === undefined ? 0 : sizeOf(replaced.envelope));
     if (growth > 0 && !this.hasRoom(context, message, growth)) return "MESSAGE_QUOTA";
+
     this.store.add(id, message, reviewAt, replaced);
     return undefined;
   }
@@ -122,27 +143,22 @@ export class Mailboxes {
     const { quotas, store } = this;
     const { topic, author, to: recipient } = header;
     const fits = (filter: MessageFilter, quota: number) => store.usage(filter).bytes + bytes <= quota;
+
     const pool = POOLS.find((it) => it.includes(topic.kind));
     if (pool === undefined) {
       const { count } = store.usage({ kinds: ["address"], recipient, subject: subjectOf(topic) });
       return count < quotas.addressesPerOrder && box.length <= quotas.addressBox;
     }
-    const participant = state.get(participants, author);
-    const isAdmitted =
-      participant !== undefined && (isCustomer(participant) || participant.suspendedFrom === "ADMITTED");
-    // `from` is the author, or the company for which it writes.
-    const isPaying =
-      state.get(payingCustomers, header.from) === true ||
-      state.get(participants, header.from)?.memberSince !== undefined;
-    const admitted = isPaying ? "admitted" : "unpaid";
-    const standing =
-      participant?.memberSince !== undefined ? "verified" : isAdmitted ? admitted : "unverified";
+
+    const standing = standingOf(state, header);
     if (store.total("author", author, pool) + bytes > quotas.author[standing]) return false;
+
     if (topic.kind === "order") {
       const { terms, dispute } = must(state.get(orders, topic.id), "a checked order");
       const isToArbiter = [terms.arbiter, dispute?.backup].some((it) => it && equalBytes(it, recipient));
       return fits(conversationOf(header), isToArbiter ? quotas.toArbiter : quotas.orderConversation);
     }
+
     return (
       REPLACING.includes(topic.kind) ||
       (fits({ kinds: pool, author, recipient }, quotas.unsolicitedFromOne) &&

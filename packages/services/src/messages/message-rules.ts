@@ -156,8 +156,10 @@ function isAllowedNow(context: RuleContext, header: MessageHeader, isReply: () =
     const participant = state.get(participants, id);
     return participant !== undefined && hasRole(participant, role, now);
   };
+
   const sender = state.get(participants, from);
   if (sender === undefined || state.get(participants, to)?.status === "CLOSED") return false;
+
   switch (topic.kind) {
     case "order":
     case "address":

@@ -74,12 +74,29 @@ export function countBodies(mesh: Mesh, length: number): number | undefined {
   const triangles = connectTriangles(mesh);
   if (triangles.count > SURFACES_MAX) return undefined;
   if (triangles.count === 1) return 1;
+
+  const boxes = boxesOfSurfaces(mesh, triangles);
+  const reaches = (a: Box, b: Box) => AXES.every((it) => a.min[it] <= b.max[it] + TOUCH_FRACTION * length);
+
+  const bodies = new DisjointSets(boxes.length);
+  for (const [i, a] of boxes.entries()) {
+    for (const [j, b] of boxes.slice(0, i).entries()) {
+      const mayBeCavity = a.volume * b.volume <= 0;
+      if (mayBeCavity && reaches(a, b) && reaches(b, a)) bodies.join(i, j);
+    }
+  }
+  return bodies.count;
+}
+
+/** The bounding box and signed volume of each set of connected triangles. */
+function boxesOfSurfaces(mesh: Mesh, triangles: DisjointSets): readonly Box[] {
   const bySurface = new Map<number, Box>();
   for (let corner = 0; corner < mesh.length / 3; corner++) {
     const surface = triangles.find(Math.floor(corner / 3));
     const point = cornerOf(mesh, corner);
     const box: Box = bySurface.get(surface) ?? { volume: 0, min: [...point], max: [...point] };
     bySurface.set(surface, box);
+
     if (corner % 3 === 0) {
       box.volume += volumeBelow(point, cornerOf(mesh, corner + 1), cornerOf(mesh, corner + 2));
     }
@@ -88,13 +105,5 @@ export function countBodies(mesh: Mesh, length: number): number | undefined {
       box.max[axis] = Math.max(box.max[axis], point[axis]);
     }
   }
-  const boxes = [...bySurface.values()];
-  const bodies = new DisjointSets(bySurface.size);
-  const reaches = (a: Box, b: Box) => AXES.every((it) => a.min[it] <= b.max[it] + TOUCH_FRACTION * length);
-  for (const [i, a] of boxes.entries()) {
-    for (const [j, b] of boxes.slice(0, i).entries()) {
-      if (a.volume * b.volume <= 0 && reaches(a, b) && reaches(b, a)) bodies.join(i, j);
-    }
-  }
-  return bodies.count;
+  return [...bySurface.values()];
 }

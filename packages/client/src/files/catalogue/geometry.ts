@@ -133,12 +133,14 @@ export class Measurer {
       );
     }
     if (length === 0) throw new ModelDefect("the model has no size, because all its points are the same");
+
     const { surface, triangles } = this;
     const mesh = this.preview.finish();
     const isWatertight =
       !this.hasLoosePoints &&
       (this.areEdgesPaired || (mesh !== undefined && gapArea(mesh, length) < GAP_FRACTION_MAX * surface));
     const { volume, isVolumeVerified } = this.volumeOf(mesh, isWatertight);
+
     return {
       measurements: {
         unit,

@@ -78,6 +78,7 @@ export function inMillimetres(
       "Leave out the unit, or export the model again at the right size.",
     );
   }
+
   const scale = MILLIMETRES_PER_UNIT[unit];
   const { width, depth, height } = inFileUnits.dimensions;
   const dimensions = {
@@ -85,13 +86,16 @@ export function inMillimetres(
     depth: toThousandths(depth * scale),
     height: toThousandths(height * scale),
   };
+
   const length = longestSide(dimensions);
   if (length === 0 || length > DIMENSION_MM_MAX) {
+    const size = length === 0 ? "smaller than a micrometre" : `${length} mm long`;
     throw new InputError(
-      `with the unit ${unit}, the model is ${length === 0 ? "smaller than a micrometre" : `${length} mm long`}`,
+      `with the unit ${unit}, the model is ${size}`,
       "Choose another unit, or export the model again at the right size.",
     );
   }
+
   return {
     ...inFileUnits,
     dimensions,

@@ -19,12 +19,15 @@ export class Raster {
 
   /** Fills the pixels whose centres the triangle covers, one row at a time. Returns the work done, in pixels. */
   fill(a: Point, b: Point, c: Point, shade: number): number {
+    // Sort the corners by y.
     if (a[1] > b[1]) return this.fill(b, a, c, shade);
     if (b[1] > c[1]) return this.fill(a, c, b, shade);
+
     const { width, depths, shades } = this;
     const bottom = Math.min(this.height, Math.ceil(c[1] - 0.5));
     let work = 0;
     for (let y = Math.max(0, Math.ceil(a[1] - 0.5)); y < bottom; y++) {
+      // The row crosses the long edge from a to c, and one of the two short edges.
       const from = y + 0.5 < b[1] ? a : b;
       const to = from === a ? b : c;
       const long = (y + 0.5 - a[1]) / (c[1] - a[1]);
@@ -33,9 +36,11 @@ export class Raster {
       const z1 = a[2] + long * (c[2] - a[2]);
       const x2 = from[0] + short * (to[0] - from[0]);
       const slope = (from[2] + short * (to[2] - from[2]) - z1) / (x2 - x1);
+
       const end = Math.min(width, Math.ceil(Math.max(x1, x2) - 0.5));
       work++;
-      for (let x = Math.max(0, Math.ceil(Math.min(x1, x2) - 0.5)); x < end; x++, work++) {
+      for (let x = Math.max(0, Math.ceil(Math.min(x1, x2) - 0.5)); x < end; x++) {
+        work++;
         const z = z1 + (x + 0.5 - x1) * slope;
         if (z <= (depths[y * width + x] ?? EMPTY_DEPTH)) continue;
         depths[y * width + x] = z;

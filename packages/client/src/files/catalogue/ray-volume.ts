@@ -38,6 +38,7 @@ function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | 
   const u = gridOf(mesh, (axis + 1) % 3);
   const v = gridOf(mesh, (axis + 2) % 3);
   const crossings = Array.from({ length: RAYS_PER_SIDE ** 2 }, (): Crossing[] => []);
+
   let tests = 0;
   let found = 0;
   for (let at = 0; at < mesh.length; at += TRIANGLE_COORDINATES) {
@@ -49,6 +50,7 @@ function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | 
     const cv = v.cellOf(at + 6);
     const area = (bu - au) * (cv - av) - (bv - av) * (cu - au);
     if (!area) continue;
+
     const a = mesh[at + axis] ?? 0;
     const b = mesh[at + 3 + axis] ?? 0;
     const c = mesh[at + 6 + axis] ?? 0;
@@ -56,18 +58,24 @@ function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | 
     const vEnd = Math.max(av, bv, cv);
     for (let column = Math.floor(Math.min(au, bu, cu)); column < uEnd; column++) {
       for (let row = Math.floor(Math.min(av, bv, cv)); row < vEnd; row++) {
-        if (++tests > RAY_TESTS_MAX || found > CROSSINGS_MAX) return undefined;
+        tests++;
+        if (tests > RAY_TESTS_MAX || found > CROSSINGS_MAX) return undefined;
+
+        // The barycentric coordinates of the ray in the projected triangle.
         const ray = column * RAYS_PER_SIDE + row;
         const du = column + (offsets[2 * ray] ?? 0) - au;
         const dv = row + (offsets[2 * ray + 1] ?? 0) - av;
         const towardsB = (du * (cv - av) - dv * (cu - au)) / area;
         const towardsC = (dv * (bu - au) - du * (bv - av)) / area;
-        if (towardsB < 0 || towardsC < 0 || towardsB + towardsC > 1) continue;
+        const missesTriangle = towardsB < 0 || towardsC < 0 || towardsB + towardsC > 1;
+        if (missesTriangle) continue;
+
         found++;
         crossings[ray]?.push({ depth: a + towardsB * (b - a) + towardsC * (c - a), side: Math.sign(area) });
       }
     }
   }
+
   for (const ray of crossings) ray.sort((first, second) => first.depth - second.depth);
   return { crossings, area: u.step * v.step };
 }

@@ -58,10 +58,12 @@ export function parseTolerances(text: string): readonly Tolerance[] {
       `the tolerance ${JSON.stringify(text)} ${problem}`,
       "Write it as bore=8mm±0.1mm, bore=8mm+-0.1mm or mass=40g..45g. The nominal value is optional for width, depth and height.",
     );
+
   const [, name, value = ""] = /^(?:([^=]+)=)?(.*)$/.exec(text) ?? [];
   const code = name?.trim();
   const [nominalText = "", deviationText, extra] = value.split(PLUS_MINUS);
   if (extra !== undefined) throw invalid("has more than one deviation");
+
   if (nominalText === "" && deviationText !== undefined) {
     const codes = DIMENSION_NAMES.filter((it) => code === undefined || it === code);
     if (codes.length === 0) throw invalid("has no nominal value");
@@ -69,12 +71,14 @@ export function parseTolerances(text: string): readonly Tolerance[] {
     if (micrometres < 0) throw invalid("has a negative deviation");
     return codes.map((it) => ({ code: it, micrometres }));
   }
+
   if (code === undefined) throw invalid("has no name");
   const { unit, values } = inCommonUnit(
     deviationText === undefined ? value.split("..") : [nominalText, deviationText],
   );
   const [first = 0, second] = values;
   if (second === undefined || values.length > 2) throw invalid("needs a deviation or a range");
+
   const [lower, upper] = deviationText === undefined ? [first, second] : [first - second, first + second];
   if (lower > upper) throw invalid("has a lower limit above its upper limit");
   return [{ code, nominal: Math.floor((lower + upper) / 2), lower, upper, unit }];

@@ -74,16 +74,20 @@ export async function readStep(source: FileSource, tessellator: Tessellator): Pr
   if (source.size > STEP_BYTES_MAX) {
     throw new ModelDefect(`it has ${source.size} bytes, and the limit for STEP is ${STEP_BYTES_MAX}`);
   }
+
   const bytes = await readAllBytes(source.stream(0));
   const text = new TextDecoder().decode(bytes);
   if (!text.trimStart().startsWith("ISO-10303-21")) {
     throw new ModelDefect('it is not a STEP file, which begins with "ISO-10303-21"');
   }
   if (!text.includes("END-ISO-10303-21")) throw new ModelDefect('it is truncated before "END-ISO-10303-21"');
+
   // Open CASCADE converts every unit itself, so this one only selects how the result is expressed.
   const unit = UNIT_DECLARATIONS.find(([, pattern]) => pattern.test(text))?.[0] ?? "mm";
+  const shapes = await tessellator(bytes);
+
   const measurer = new Measurer();
-  for (const { coordinates, corners } of await tessellator(bytes)) {
+  for (const { coordinates, corners } of shapes) {
     const coordinate = (at: number) => (coordinates[at] ?? 0) / MILLIMETRES_PER_UNIT[unit];
     const vertex = (index = 0): Point => [
       coordinate(3 * index),
@@ -95,6 +99,7 @@ export async function readStep(source: FileSource, tessellator: Tessellator): Pr
     }
     measurer.endBody();
   }
+
   if (measurer.triangles === 0) {
     throw new ModelDefect("it is corrupt, has no shape, or keeps its parts in other files");
   }

@@ -114,8 +114,7 @@ function visitCopies(
   for (const item of items) place(item, IDENTITY, 0);
 }
 
-function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: number): Measurer {
-  // Count first, so that an oversized build is rejected before any vertex is transformed.
+function checkBuildSize(parts: Parts, items: readonly Placement[], fileBytes: number): void {
   let vertices = 0;
   let triangles = 0;
   let beamPoints = 0;
@@ -130,6 +129,7 @@ function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: numb
       throw new ModelDefect(`components expand to more than ${TRIANGLES_MAX} triangles`);
     }
   });
+
   if (vertices === 0) throw new ModelDefect("the build has no triangles");
   const placed = triangles + beamPoints;
   const placedMax = PLACED_ALLOWANCE + PLACED_PER_BYTE_MAX * fileBytes;
@@ -138,6 +138,12 @@ function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: numb
       `components expand to ${placed} triangles and points, but a file of this size may have ${placedMax}. Use fewer copies`,
     );
   }
+}
+
+function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: number): Measurer {
+  // Count first, so that an oversized build is rejected before any vertex is transformed.
+  checkBuildSize(parts, items, fileBytes);
+
   const measurer = new Measurer();
   visitCopies(parts, items, (object, transform) => {
     const vertex = (index = 0) => apply(transform, object.vertex(index), 1);
@@ -145,7 +151,9 @@ function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: numb
     for (let at = 0; at < corners.length; at += 3) {
       measurer.add(vertex(corners[at]), vertex(corners[at + 1]), vertex(corners[at + 2]));
     }
-    if (object.hasBeams) for (let at = 0; at < object.vertexCount; at++) measurer.addLoosePoint(vertex(at));
+    if (object.hasBeams) {
+      for (let at = 0; at < object.vertexCount; at++) measurer.addLoosePoint(vertex(at));
+    }
     measurer.endBody();
   });
   return measurer;

@@ -89,6 +89,7 @@ function frame(mesh: Mesh, turn: number): { readonly project: Projection; readon
     const away = x * sin + y * cos;
     return [x * cos - y * sin, -z * up - away * forward, z * forward - away * up];
   };
+
   let left = Number.POSITIVE_INFINITY;
   let right = Number.NEGATIVE_INFINITY;
   let top = Number.POSITIVE_INFINITY;
@@ -102,18 +103,20 @@ function frame(mesh: Mesh, turn: number): { readonly project: Projection; readon
     bottom = Math.max(bottom, y);
     floor = Math.min(floor, mesh[at + 2] ?? 0);
   }
+
   const scale = FILLED_FRACTION * Math.min(WIDTH / (right - left), HEIGHT / (bottom - top));
   const middleX = (left + right) / 2;
   const middleY = (top + bottom) / 2;
   const someDepth = cornerOf(mesh, 0, view, 1)[2];
   const project: Projection = (x, y, z) => {
-    const it = view(x, y, z);
+    const point = view(x, y, z);
     return [
-      WIDTH / 2 + (it[0] - middleX) * scale,
-      HEIGHT / 2 + (it[1] - middleY) * scale,
-      (it[2] - someDepth) * scale,
+      WIDTH / 2 + (point[0] - middleX) * scale,
+      HEIGHT / 2 + (point[1] - middleY) * scale,
+      (point[2] - someDepth) * scale,
     ];
   };
+
   return { project, floor };
 }
 

@@ -77,29 +77,11 @@ class Workbook {
   }
 
   async read(): Promise<readonly Sheet[]> {
-    const targets = new Map<string | undefined, string>();
-    await this.visit("/xl/_rels/workbook.xml.rels", (element) => {
-      this.spend("definitions", 1);
-      const target = attributeOf(element, "Target") ?? "";
-      const key = partKey(target.startsWith("/") ? target : `/xl/${target}`);
-      targets.set(attributeOf(element, "Id"), key).set(attributeOf(element, "Type")?.split("/").at(-1), key);
-    });
-    // Keyed by part, so that no part is expanded twice.
-    const names = new Map<string | undefined, string>();
-    await this.visit(WORKBOOK, (element) => {
-      if (/^(1|true)$/.test(attributeOf(element, "date1904") ?? "")) this.epoch = Date.UTC(1904, 0, 1);
-      if (element.local !== "sheet" || /hidden/i.test(attributeOf(element, "state") ?? "")) return;
-      const id = Object.values(element.attributes).find((it) => it.local === "id");
-      names.set(targets.get(id?.value), attributeOf(element, "name") ?? "");
-      if (names.size > SHEETS_MAX) throw new ModelDefect(`it has more than ${SHEETS_MAX} sheets`);
-    });
+    const targets = await this.readTargets();
+    const names = await this.readSheetNames(targets);
     await this.readFormats(targets.get("styles"));
-    await this.visit(targets.get("sharedStrings"), ({ local }, text) => {
-      if (local !== "si") return;
-      this.spend("definitions", 1);
-      this.spend("characters", text.length);
-      this.strings.push(text);
-    });
+    await this.readSharedStrings(targets.get("sharedStrings"));
+
     const sheets: Sheet[] = [];
     for (const [key, name] of names) {
       if (key === undefined || !this.archive.has(key)) {
@@ -108,6 +90,42 @@ class Workbook {
       sheets.push({ name, rows: await this.readRows(key) });
     }
     return sheets;
+  }
+
+  /** The key of each part that the workbook refers to, by the id and by the type of the relationship. */
+  private async readTargets(): Promise<ReadonlyMap<string | undefined, string>> {
+    const targets = new Map<string | undefined, string>();
+    await this.visit("/xl/_rels/workbook.xml.rels", (element) => {
+      this.spend("definitions", 1);
+      const target = attributeOf(element, "Target") ?? "";
+      const key = partKey(target.startsWith("/") ? target : `/xl/${target}`);
+      targets.set(attributeOf(element, "Id"), key);
+      targets.set(attributeOf(element, "Type")?.split("/").at(-1), key);
+    });
+    return targets;
+  }
+
+  /** The names of the visible sheets, keyed by part so that no part is expanded twice. Also sets the epoch. */
+  private async readSheetNames(targets: ReadonlyMap<string | undefined, string>) {
+    const names = new Map<string | undefined, string>();
+    await this.visit(WORKBOOK, (element) => {
+      if (/^(1|true)$/.test(attributeOf(element, "date1904") ?? "")) this.epoch = Date.UTC(1904, 0, 1);
+      if (element.local !== "sheet" || /hidden/i.test(attributeOf(element, "state") ?? "")) return;
+
+      const id = Object.values(element.attributes).find((it) => it.local === "id");
+      names.set(targets.get(id?.value), attributeOf(element, "name") ?? "");
+      if (names.size > SHEETS_MAX) throw new ModelDefect(`it has more than ${SHEETS_MAX} sheets`);
+    });
+    return names;
+  }
+
+  private async readSharedStrings(key: string | undefined): Promise<void> {
+    await this.visit(key, ({ local }, text) => {
+      if (local !== "si") return;
+      this.spend("definitions", 1);
+      this.spend("characters", text.length);
+      this.strings.push(text);
+    });
   }
 
   private spend(limit: keyof typeof LIMITS, count: number): void {
@@ -169,31 +187,42 @@ class Workbook {
     let number = 0;
     let column = -1;
     let hasFormula = false;
-    await this.visit(key, (element, stored) => {
-      if (element.local === "row") {
-        number = Math.max(number + 1, Number(/^\d{1,7}$/.exec(attributeOf(element, "r") ?? "")));
-        if (cells.length > 0) {
-          this.spend("rows", 1);
-          const isHidden = /^(1|true)$/.test(attributeOf(element, "hidden") ?? "");
-          rows.push({ number, cells, isNumber, isHidden });
-        }
-        [cells, isNumber, column] = [[], [], -1];
+
+    const endRow = (element: XmlElement) => {
+      number = Math.max(number + 1, Number(/^\d{1,7}$/.exec(attributeOf(element, "r") ?? "")));
+      if (cells.length > 0) {
+        this.spend("rows", 1);
+        const isHidden = /^(1|true)$/.test(attributeOf(element, "hidden") ?? "");
+        rows.push({ number, cells, isNumber, isHidden });
       }
-      hasFormula ||= element.local === "f";
-      if (element.local !== "c") return;
+
+      cells = [];
+      isNumber = [];
+      column = -1;
+    };
+
+    const endCell = (element: XmlElement, stored: string) => {
       column = columnOf(element) ?? column + 1;
       const type = attributeOf(element, "t") ?? "n";
       // Libraries save formulas without results. Only a text formula can have an empty one.
       const isEmpty = stored === "" && (!hasFormula || type === "str");
       hasFormula = false;
       if (isEmpty) return;
+
       if (cells[column]) throw new ModelDefect("a cell has two values");
       const text = this.textOf(element, type, stored);
       this.spend("cells", Math.max(1, column + 1 - cells.length));
       this.spend("characters", text.length);
+
       while (cells.length < column) cells.push("");
       cells[column] = text;
       isNumber[column] = type === "n";
+    };
+
+    await this.visit(key, (element, stored) => {
+      if (element.local === "row") endRow(element);
+      else if (element.local === "f") hasFormula = true;
+      else if (element.local === "c") endCell(element, stored);
     });
     return rows;
   }

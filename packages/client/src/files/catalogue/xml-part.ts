@@ -32,21 +32,23 @@ export function requireAttribute(element: XmlElement, name: string): string {
 export async function parseXmlPart(archive: ZipArchive, key: string, handler: XmlHandler): Promise<void> {
   const options = { strictEntities: true, maxTagDepth: DEPTH_MAX, maxBufferLength: TOKEN_LENGTH_MAX };
   const parser = createParser(true, { ...options, xmlns: true });
-  let attributes = 0;
   parser.onerror = (cause) => {
     throw new ModelDefect(`the XML is malformed: ${quote(cause.message.split("\n")[0] ?? "")}`, { cause });
   };
   parser.ondoctype = rejectDeclaration;
   parser.onsgmldeclaration = rejectDeclaration;
+
+  let attributes = 0;
   parser.onopentagstart = () => {
     attributes = 0;
   };
-  const countAttribute = () => {
-    if (++attributes > ATTRIBUTES_MAX) {
+  parser.onattribute = () => {
+    attributes++;
+    if (attributes > ATTRIBUTES_MAX) {
       throw new ModelDefect(`an element has more than ${ATTRIBUTES_MAX} attributes`);
     }
   };
-  parser.onattribute = countAttribute;
+
   // The parser reports attributes only at the end of a tag, so the distance between tags is bounded as well.
   let bytesSinceTag = 0;
   parser.onopentag = (element) => {
@@ -56,7 +58,8 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
   parser.onclosetag = () => handler.close?.();
   parser.ontext = (text) => handler.text?.(text);
   parser.oncdata = parser.ontext;
-  const locating = (parse: () => void) => {
+
+  const withLineNumber = (parse: () => void) => {
     try {
       parse();
     } catch (cause) {
@@ -64,6 +67,7 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
       throw new ModelDefect(`${quote(key)}, line ${parser.line + 1}: ${cause.message}`, { cause });
     }
   };
+
   const decoder = new TextDecoder("utf-8", { fatal: true });
   const decode = (chunk?: Uint8Array) => {
     try {
@@ -72,8 +76,9 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
       throw new ModelDefect("the part is not UTF-8", { cause });
     }
   };
+
   await archive.read(key, (chunk) =>
-    locating(() => {
+    withLineNumber(() => {
       if (bytesSinceTag > TOKEN_LENGTH_MAX) {
         throw new ModelDefect(`a tag or text exceeds ${TOKEN_LENGTH_MAX} bytes`);
       }
@@ -81,7 +86,7 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
       parser.write(decode(chunk));
     }),
   );
-  locating(() => parser.write(decode()).close());
+  withLineNumber(() => parser.write(decode()).close());
 }
 
 function rejectDeclaration(): never {

@@ -67,13 +67,16 @@ export class ZipArchive {
   static async open(source: FileSource, bytesMax = EXPANDED_BYTES_MAX): Promise<ZipArchive> {
     const reader = new ZipReader(readerOf(source), { useWebWorkers: false, checkCrc32: true });
     const limit = Math.min(bytesMax, Math.max(EXPANDED_BYTES_ALLOWANCE, source.size * EXPANSION_RATIO_MAX));
+
     const entries = new Map<string, FileEntry>();
     let count = 0;
     let expanded = 0;
     try {
       for await (const entry of reader.getEntriesGenerator()) {
-        if (++count > ENTRIES_MAX) throw new ModelDefect(`the archive has more than ${ENTRIES_MAX} entries`);
+        count++;
+        if (count > ENTRIES_MAX) throw new ModelDefect(`the archive has more than ${ENTRIES_MAX} entries`);
         if (entry.directory) continue;
+
         const key = partKey(`/${entry.filename}`);
         if (entries.has(key)) throw new ModelDefect(`the archive has two entries named ${quote(key)}`);
         entries.set(key, entry);
@@ -82,6 +85,7 @@ export class ZipArchive {
     } catch (cause) {
       throw asDefect(cause, "the file is truncated or is not a ZIP archive");
     }
+
     if (expanded > limit) {
       throw new ModelDefect(
         `the archive looks like a zip bomb: its ${source.size} bytes expand to ${expanded}, and the limit is ${limit}`,

@@ -168,19 +168,24 @@ export async function verifyEvidence(
   const channel = await readChannel(main, id);
   const { record, anchor } = channel;
   const { finality } = evidence.excerpt;
+
   const validators = anchor.validators.filter(isValidatorKey);
   const set = new TrustedSet({ chainId: anchor.chainId, epoch: anchor.epoch, validators }, crypto);
   const signed = set.verifyFinality(finality);
   if (isRejection(signed)) throw unproven(`the channel's anchored validators did not sign it (${signed})`);
+
   const keys = finality.signers.flatMap((it) => validators[it.validator] ?? []);
-  const signers = record.accounts.filter((account) =>
-    record.members.some(
-      (it) => equalBytes(it.account, account) && keys.some((key) => equalBytes(key, it.validator)),
-    ),
+  const signingMembers = record.members.filter((member) =>
+    keys.some((key) => equalBytes(key, member.validator)),
   );
+  const signers = record.accounts.filter((account) =>
+    signingMembers.some((it) => equalBytes(it.account, account)),
+  );
+
   const { stateRoot } = finality;
   const read = await readEvidence(main, channel, { subject, stateRoot, signers }, evidence);
   await proveKnownVersion(main);
+
   return {
     ...read,
     id: disclosureIdOf(main.chain, id, subject),
@@ -366,6 +371,7 @@ export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Prom
       "NOT_FOUND",
     );
   }
+
   const { subject, height, at } = disclosure;
   const [channel, evidence, by, vouchers] = await Promise.all([
     readChannel(main, disclosure.channel),
@@ -373,14 +379,21 @@ export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Prom
     readOrganisation(main, disclosure.by),
     Promise.all(disclosure.signers.map((it) => readOrganisation(main, it))),
   ]);
+
   const read =
     evidence &&
     (await readEvidence(main, channel, disclosure, evidence).catch((error: unknown) =>
       isUnproven(error) ? undefined : Promise.reject(error),
     ));
   await proveKnownVersion(main);
+
   return {
-    ...{ id, subject, vouchers, height, publication: { by, at }, isSuperseded: false },
+    id,
+    subject,
+    vouchers,
+    height,
+    publication: { by, at },
+    isSuperseded: false,
     channel: summaryOf(channel.id, channel.record),
     anchoredSet: undefined,
     time: read && earlierOf(read.time, at),

@@ -85,6 +85,7 @@ export class HttpServer {
     this.hosts = new OwnHosts(options.hosts ?? []);
     this.listener = new Listener({ ...options, sourceOf, isProxy: this.isProxy });
     this.connections = this.listener.connections;
+
     this.reportError = (error) => {
       if (isDamage(error)) reportDamage(error);
       const problem = problemOf(error);
@@ -93,6 +94,7 @@ export class HttpServer {
     };
     const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void =>
       sendProblem(reply, this.reportError(error));
+
     this.app = fastify({
       serverFactory: (handler) => this.listener.serve(handler),
       trustProxy: this.isProxy,
@@ -108,6 +110,7 @@ export class HttpServer {
       frameworkErrors: (error, request, reply) =>
         onError(error, request, reply.header("connection", "close")),
     });
+
     this.app.setErrorHandler(onError);
     this.app.decorateRequest("origin");
     this.app.addHook("onSend", (request, reply, payload, done) => {

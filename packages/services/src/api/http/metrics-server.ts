@@ -90,6 +90,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
       sendText(reply, status, type, text);
     });
   };
+
   serve("/metrics", async () => {
     return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
   });
@@ -98,12 +99,11 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
     serve(path, async () => {
       const { status } = await link.view();
       const reason = whyNot(status);
-      return statusPage(
-        reason === undefined,
-        reason === undefined ? success : [reason, ...describeAbsences(status.liveness)].join("\n"),
-      );
+      if (reason === undefined) return statusPage(true, success);
+      return statusPage(false, [reason, ...describeAbsences(status.liveness)].join("\n"));
     });
   }
+
   await server.listen(options.listen);
   return server;
 }

@@ -22,9 +22,11 @@ export class RequestSlots {
     const { limits, byAddress, byGroup } = this;
     const total = byGroup.get(group) ?? { bytes: 0 };
     const used = byAddress.get(address) ?? { requests: 0, bytes: 0 };
+
     // A request outlives its connection, so the connection limit does not bound their number.
     const requestsMax = this.requests < limits.requests ? limits.requestsPerClient : REQUESTS_RESERVED;
     if (used.requests >= requestsMax) throw new Problem("TOO_MANY_REQUESTS", "", RETRY_AFTER);
+
     // Small bodies need no reservation, so clients that hold the whole budget cannot block ordinary transactions.
     const bytes = bodyBytes > limits.smallBodyBytes ? bodyBytes : 0;
     if (used.bytes + bytes > limits.bodyBytesPerClient) {
@@ -33,12 +35,14 @@ export class RequestSlots {
     if (total.bytes + bytes > limits.bodyBytes) {
       throw busy("The node is receiving too many large request bodies at once.");
     }
+
     this.requests += 1;
     used.requests += 1;
     used.bytes += bytes;
     total.bytes += bytes;
     byGroup.set(group, total);
     byAddress.set(address, used);
+
     return () => {
       this.requests -= 1;
       used.requests -= 1;

@@ -27,16 +27,18 @@ function* programmeEntries(
   const { acting: holder, now } = ctx;
   if (status !== "APPLIED" || !isIndependent(ctx, holder, producer, now)) return;
   if (!isAppointed(ctx, producer, holder)) return;
-  const holds = (office: Office) => accreditationOf(ctx, { standard, holder, office }, now) !== undefined;
+
   const { auditMaxAge, status: edition } = ctx.require(standards, standard);
   if (edition !== "CURRENT") return;
-  const usable = own.filter(
-    (it) =>
-      it.verdict === "PASS" &&
-      it.at > (ctx.get(failedAudits, it.programme) ?? 0n) &&
-      now - it.at <= auditMaxAge &&
-      isInGoodStanding(ctx, it.accreditation),
-  );
+
+  const isUsable = (audit: Audit) =>
+    audit.verdict === "PASS" &&
+    audit.at > (ctx.get(failedAudits, audit.programme) ?? 0n) &&
+    now - audit.at <= auditMaxAge &&
+    isInGoodStanding(ctx, audit.accreditation);
+  const usable = own.filter(isUsable);
+
+  const holds = (office: Office) => accreditationOf(ctx, { standard, holder, office }, now) !== undefined;
   const otherwise = "The application lapses.";
   if (usable.length === 0 && holds("auditor")) yield entry("programme.audit", lapsesAt, otherwise);
   if (holds("certifier") && usable.some((it) => isIndependent(ctx, holder, it.auditor, now))) {

@@ -31,24 +31,28 @@ function* contractEntries(ctx: InboxContext, contract: Contract): Iterable<Inbox
   if (step !== undefined && step.by !== "arbiter" && isMe(ctx, terms[step.by])) {
     yield entry(`contract.${step.action}`, until, step.otherwise);
   }
+
   if (account === undefined || !isContractRunning(contract)) return;
   const { outageSince, terminationBy, settled, periods } = account;
-  if (terminationBy !== undefined && isMe(ctx, terms.provider, terms.customer) && !isMe(ctx, terminationBy)) {
+  const isAskedToTerminate =
+    terminationBy !== undefined && isMe(ctx, terms.provider, terms.customer) && !isMe(ctx, terminationBy);
+  if (isAskedToTerminate) {
     yield entry("contract.terminate", until, "The request lapses, and the contract continues.");
   }
   if (outageSince !== undefined && isMe(ctx, terms.provider)) {
     yield entry("contract.restore", undefined, "The customer earns the availability credit.");
   }
+
   if (!isMe(ctx, terms.customer)) return;
-  if (status === "ACTIVE" && settled + 1 < periods && ctx.get(rightsOfUse, terms.unit)?.until === until) {
+  const hasFurtherPeriods = status === "ACTIVE" && settled + 1 < periods;
+  if (hasFurtherPeriods && ctx.get(rightsOfUse, terms.unit)?.until === until) {
     yield entry("contract.fund", until, "The right of use may be suspended.");
   }
+
   const reading = contractReadingOf(ctx, terms);
-  if (
-    terms.meter !== undefined &&
-    settled > 0 &&
-    (reading?.at ?? 0n) <= periodEnd(terms, account, settled - 1)
-  ) {
+  const lacksReading =
+    terms.meter !== undefined && settled > 0 && (reading?.at ?? 0n) <= periodEnd(terms, account, settled - 1);
+  if (lacksReading) {
     yield entry("contract.report", until, "The cap stays reserved for every period without readings.");
   }
 }

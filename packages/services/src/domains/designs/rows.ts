@@ -35,6 +35,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED") return { version: id, related, listing: { isHidden: true } };
+
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
     const row = {
@@ -44,7 +45,9 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       meta_digest: bytesToHex(metaDigest),
       process_digest: processDigest && bytesToHex(processDigest),
     };
+
     const owner = subjectOwner(state, { kind: "version", id });
+
     return {
       version: id,
       listing: {

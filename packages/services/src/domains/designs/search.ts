@@ -75,18 +75,22 @@ async function ranksOf(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
     licence && labelTerm("licence", licence),
     format && labelTerm("format", format),
   ].filter((it) => it !== undefined);
+
   if (words.length + labels.length > TERMS_MAX) {
     throw new Problem("PARAMETER_INVALID", `A search can have at most ${TERMS_MAX} words and filters.`);
   }
+
   // A search by price tests each term against each design, so it does not complete a whole word.
-  const spellings = (await spellingsOf(sql, words)).map((it, at) =>
-    orderOf(query).byPrice && it[0] === words[at] ? it.slice(0, 1) : it,
+  const spellings = (await spellingsOf(sql, words)).map((ofWord, at) =>
+    orderOf(query).byPrice && ofWord[0] === words[at] ? ofWord.slice(0, 1) : ofWord,
   );
   const terms = [...spellings, ...labels];
+
   const title = nameKey(q.trim());
   const exact: Condition = ["d.title_key = ?", title];
   if (words.length === 0) return [{ terms, conditions: title === "" ? [] : [exact] }];
   if (sort !== "relevance") return [{ terms, conditions: [] }];
+
   const inTitle = spellings.map((it) => it.map(titleTerm));
   return [
     { terms: labels.length === 0 ? [] : [...inTitle, ...labels], conditions: [exact] },
@@ -120,12 +124,14 @@ function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | unde
   const { byPrice, direction, comparison } = orderOf(query);
   const hasText = rank.terms.length > 0;
   const number = hasText ? "design_terms.rowid" : "d.number";
+
   const conditions: Condition[] = [...rank.conditions, ...priceFilters(query)];
   if (hasText) {
     conditions.push(["d.number = design_terms.rowid"], hasTerms(sql.dialect, rank.terms, rank.unless));
   } else {
     conditions.push(["d.is_available = 1"]);
   }
+
   const columns = byPrice ? ["d.currency", "d.price", "d.number"] : [number];
   if (after !== undefined) {
     conditions.push(
@@ -134,6 +140,7 @@ function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | unde
         : [`${number} < ?`, after.number],
     );
   }
+
   const [where, ...parameters] = allOf(conditions);
   // CROSS JOIN makes SQLite start from the terms.
   return sql.query(
@@ -144,31 +151,29 @@ function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | unde
   );
 }
 
+/** With one comparison of all three columns, SQLite would start at the first design of the same price. */
+function priceRangesAfter({ currency, price, number }: Cursor, comparison: string): readonly Condition[] {
+  return [
+    [`currency = ? AND price = ? AND number ${comparison} ?`, currency, price, number],
+    [`currency = ? AND price ${comparison} ?`, currency, price],
+    [`currency ${comparison} ?`, currency],
+  ];
+}
+
 /** The next designs in order of price, each with `is_match`. */
 function readByPrice(sql: Sql, query: DesignQuery, { terms }: Rank, after: Cursor | undefined) {
   const { direction, comparison } = orderOf(query);
   const first = `ORDER BY currency ${direction}, price ${direction}, number ${direction} LIMIT ${BATCH_DESIGNS}`;
   const filter = allOf(priceFilters(query));
-  // With one comparison of all three columns, SQLite would start at the first design of the same price.
-  const ranges: readonly Condition[] =
-    after === undefined
-      ? [filter]
-      : [
-          [
-            `currency = ? AND price = ? AND number ${comparison} ?`,
-            after.currency,
-            after.price,
-            after.number,
-          ],
-          [`currency = ? AND price ${comparison} ?`, after.currency, after.price],
-          [`currency ${comparison} ?`, after.currency],
-        ];
+
+  const ranges = after === undefined ? [filter] : priceRangesAfter(after, comparison);
   const [candidates, ...bounds] = unionOf(
     ranges.map(([range, ...values]) => [
       `SELECT number, price, currency FROM designs d WHERE ${range} ${first}`,
       ...values,
     ]),
   );
+
   const [matches, ...words] = hasTerms(sql.dialect, terms);
   const [where, ...prices] = filter;
   return sql.query(

@@ -50,6 +50,7 @@ function* requestEntries(ctx: InboxContext, request: FileRequest, id: Id<"freq">
 function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iterable<InboxEntry> {
   const custody = ctx.get(fileCustody, id);
   if (custody === undefined || !isMe(ctx, fileOwner(ctx, file))) return;
+
   const operators = currentValidators(ctx).map((it) => bytesToKey(it.participant));
   // A custodian with a new encryption key may have lost the old one with its disk.
   const left = custody.shares.filter(({ custodian, key }) => {
@@ -57,8 +58,10 @@ function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iter
     return operators.includes(bytesToKey(custodian)) && current !== undefined && equalBytes(current, key);
   }).length;
   const { threshold } = custody;
+
   const own = ctx.get(participants, ctx.acting)?.key;
   const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
+
   if (file.isDirect) {
     if (!hasCopy) {
       yield entry(

@@ -104,24 +104,26 @@ async function authorizeUpload(
   const { view } = chain;
   const record = view.get(files, chunk.file);
   const { horizon = Nanos.min } = finality;
+
   const actsFor = (account: Id<"acct">) =>
     [undefined, account].some((principal) => {
       const actor = resolveActor(view, horizon, key, principal);
       if (isRejection(actor) || actor.participant === undefined || actor.via === "previous") return false;
-      return (
-        equalBytes(actor.participant, account) &&
-        (!actor.isSuspended || view.get(evidenceFiles, chunk.file) === true)
-      );
+      if (!equalBytes(actor.participant, account)) return false;
+      return !actor.isSuspended || view.get(evidenceFiles, chunk.file) === true;
     });
+
   const message = uploadChunkDigest(salts, chunk);
   const isSigned = nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });
   if (!isSigned || record?.status !== "LIVE" || ![record.registrant, fileOwner(view, record)].some(actsFor)) {
     throw new Problem("UPLOAD_DENIED");
   }
+
   // An empty chunk only asks whether the file is stored.
   if (chunk.bytes.length > 0 && uploadStage(view, record, horizon) !== "open") {
     throw new Problem("UPLOAD_EXPIRED");
   }
+
   // A record from before the final horizon is final. A newer one is in a block up to the executed height.
   if (record.registeredAt >= horizon && !(await finality.waitForHeight(chain.height, limits.linkMs))) {
     throw new Problem("FILE_NOT_FINAL", "", RETRY_AFTER);
@@ -160,6 +162,7 @@ async function download(
   const { start, end } = range ?? wholeOf(file);
   const chunks = await downloads.open(file, { start, end });
   if (chunks === undefined) throw new Problem("FILE_UNAVAILABLE", "", RETRY_AFTER);
+
   // The registrant chose the bytes and the media type, so a browser must never run them as this origin.
   const headers = {
     "content-type": BYTES_TYPE,
@@ -170,12 +173,14 @@ async function download(
     etag: `"${bytesToHex(file.digest)}"`,
     ...(range && { "content-range": `bytes ${start}-${end - 1}/${file.size}` }),
   };
+
   async function* counted(source: NonNullable<typeof chunks>) {
     for await (const chunk of source) {
       telemetry.transferred.inc({ kind: "download" }, chunk.length);
       yield await inTurn("api", () => chunk);
     }
   }
+
   return {
     kind: "stream",
     head: { status: range === undefined ? 200 : 206, headers },

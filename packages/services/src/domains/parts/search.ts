@@ -53,6 +53,7 @@ export async function findParts(
   const remaining = `FROM parts WHERE owner = ?
     AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = ? AND owner = ?), '')`;
   const start = [owner, after === undefined ? "" : idToText("vers", after), owner];
+
   const words = new Set(nameKey(q).match(/[^\s\p{Cc}]+/gu));
   const contains = (word: string): Condition => [
     "words LIKE ? ESCAPE '!'",
@@ -63,15 +64,13 @@ export async function findParts(
     const pattern = tolerated.includes(word) ? typoPattern(word) : undefined;
     return pattern === undefined ? contains(word) : matches(sql.dialect, "words", `(?:^|[^a-z])${pattern}`);
   };
+
   const byStatus: Condition[] = status ? [[`r.status ${status === "RETIRED" ? "=" : "<>"} 'RETIRED'`]] : [];
   const filters = recordFilter("parts.id", range, ...byStatus);
-  const [end] =
-    words.size + filters.length === 0
-      ? []
-      : await sql.query(
-          `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`,
-          start,
-        );
+  const isFiltered = words.size + filters.length > 0;
+  const lastExamined = `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`;
+  const [end] = isFiltered ? await sql.query(lastExamined, start) : [];
+
   const find = (test: (word: string) => Condition) => {
     const [where, ...patterns] = allOf([...Array.from(words, test), ...filters]);
     return sql.query(
@@ -81,6 +80,7 @@ export async function findParts(
   };
   const exact = await find(contains);
   const rows = exact.length === 0 && tolerated.length > 0 ? await find(resembles) : exact;
+
   const items = rows.slice(0, limit).flatMap((row) => {
     const version = storedId("vers", textIn(row, "id"));
     const record = state.get(designVersions, version);

@@ -87,7 +87,10 @@ export async function findBatches(
 ): Promise<readonly StockBatch[]> {
   const { sql, state } = reader;
   const known: Id<"lot">[] = [];
-  for (const id of ids) if (await knowsBatchOf(reader, company, id)) known.push(id);
+  for (const id of ids) {
+    if (await knowsBatchOf(reader, company, id)) known.push(id);
+  }
+
   const found: StockBatch[] = [];
   for (const [key, named] of Map.groupBy(known, (it) => batchKeyOf(state, company, it))) {
     let isComplete = named.every((it) => identityOf(state, company, it) !== undefined);
@@ -101,6 +104,7 @@ export async function findBatches(
         return equalBytes(owner, company) ? [{ id, status, left, reserved }] : [];
       });
     };
+
     const entries = (await read(ENTRIES)).map((it) => it.id);
     const stock = (await read(STOCK)).flatMap(({ status, ...lot }) =>
       status === "EXHAUSTED" || status === "WITHDRAWN" ? [] : [{ ...lot, status }],

@@ -88,6 +88,7 @@ async function readFlows(
   const queue = [...entries];
   const flows: Record<"source" | "target", Row[]> = { source: [], target: [] };
   let rowsLeft = FLOW_ROWS_MAX;
+
   while (queue.length > 0) {
     const some = queue.splice(0, QUERY_LOTS_MAX);
     for (const side of ["source", "target"] as const) {
@@ -97,22 +98,28 @@ async function readFlows(
           LIMIT ?) part GROUP BY kind, source, target`,
         [...some, accountText(company), rowsLeft + 1],
       );
+
       for (const row of rows) {
         rowsLeft -= numberIn(row, "total");
         flows[side].push(row);
         const kind = textIn(row, "kind");
         const target = textIn(row, "target");
+
         if (lots.has(target)) continue;
         const isOfBatch =
           WITHIN_BATCH.includes(kind) ||
           (kind === "merged" && batchKeyOf(state, company, storedId("lot", target)) === key);
-        if (isOfBatch && lots.add(target)) queue.push(target);
+        if (isOfBatch) {
+          lots.add(target);
+          queue.push(target);
+        }
       }
       if (rowsLeft < 0 || lots.size > TOTALLED_LOTS_MAX) return undefined;
     }
   }
-  const isInternalMerge = (it: Row) =>
-    it["kind"] === "merged" && lots.has(textIn(it, "source")) && lots.has(textIn(it, "target"));
+
+  const isInternalMerge = (row: Row) =>
+    row["kind"] === "merged" && lots.has(textIn(row, "source")) && lots.has(textIn(row, "target"));
   return {
     lots: [...lots],
     source: flows.source.filter((it) => !isInternalMerge(it)),
@@ -137,6 +144,7 @@ export async function findBatchTotals(
 ): Promise<BatchTotals | undefined> {
   const flows = await findBatchFlows(reader, company, lot);
   if (flows === undefined) return undefined;
+
   const movements = (["source", "target"] as const).flatMap((side) =>
     flows[side].map((row) => ({
       effects: effectsOf(reader.state, company, row, side),
@@ -145,6 +153,7 @@ export async function findBatchTotals(
   );
   const total = (name: keyof BatchTotals) =>
     movements.reduce((sum, it) => sum + (it.effects[name] ?? 0) * it.quantity, 0);
+
   const totals = {
     received: total("received"),
     reversed: total("reversed"),

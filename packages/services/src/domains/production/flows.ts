@@ -39,10 +39,17 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
     const kind = event.reason.startsWith(REVERSAL_PREFIX) ? "despatchReversed" : "returnedFromOutside";
     return [{ ...goods, kind: event.isOffered ? "offeredToMember" : kind, target: lot }];
   }
+
   if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit))) {
     return sale(unitText(event.unit), 1, event.from, event.to);
   }
+
+  return shipmentFlows(event);
+}
+
+function shipmentFlows(event: Named): readonly Flow[] {
   if (!isEvent(event, "shipment.itemDespatched", "shipment.itemReceived")) return [];
+
   const { sender, receiver, goods } = event;
   const shipment = idText("ship", event.shipment);
   const sent = goods.kind === "lot" ? lotText(goods.id) : unitText(goods.id);
@@ -50,6 +57,7 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
   if (event.kind === "shipment.itemDespatched") {
     return [{ ...outgoing, kind: "inTransit", source: sent, quantity: event.quantity }];
   }
+
   if (event.accepted === 0) return [];
   const accepted = event.lot === undefined ? sent : lotText(event.lot);
   const quantity = event.accepted;
@@ -71,20 +79,24 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
       quantity: event.quantity,
     };
   }
+
   if (isEvent(event, "lot.movedInto")) {
     const target = lotText(event.into);
     const company = must(mergedBy.get(target), "the owner of the merged lot");
     return { kind: "merged", company, source: lotText(event.lot), target, quantity: event.quantity };
   }
+
   if (isEvent(event, "unit.made") && !converted.has(unitText(event.unit))) {
     const source = idText("job", event.job);
     return { kind: "made", company: event.maker, source, target: unitText(event.unit), quantity: 1 };
   }
+
   if (isEvent(event, "batch.made")) {
     const batch = { company: event.maker, target: lotText(event.lot), quantity: event.quantity };
     if (event.origin === "imported") return { ...batch, kind: "imported" };
     return { ...batch, kind: "made", source: event.job && idText("job", event.job) };
   }
+
   if (isEvent(event, "unit.installed")) {
     return {
       kind: "installed",
@@ -94,22 +106,32 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
       quantity: 1,
     };
   }
+
   if (isEvent(event, "lot.found")) {
     const { owner: company, quantity } = event;
     return { kind: "found", company, source: lotText(event.lot), target: lotText(event.into), quantity };
   }
+
   if (isEvent(event, "batch.reversed") && event.quantity > 0) {
     const { maker: company, quantity, positions } = event;
     return { kind: "reversed", company, source: lotText(event.lot), quantity, positions };
   }
+
+  return portionFlow(event);
+}
+
+/** The flow of an event that takes a portion out of a lot. */
+function portionFlow(event: Named): Flow | undefined {
   if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted")) {
     return undefined;
   }
+
   const from = { company: event.owner, source: lotText(event.lot) };
   if (event.kind === "piece.converted") {
     const positions = [{ first: event.position, last: event.position }];
     return { ...from, kind: "converted", target: unitText(event.into), quantity: 1, positions };
   }
+
   const portion = { ...from, quantity: event.quantity, positions: event.positions };
   if (event.kind === "lot.split") return { ...portion, kind: "split", target: lotText(event.part) };
   if (event.kind === "lot.restored") {

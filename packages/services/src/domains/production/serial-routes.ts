@@ -206,11 +206,13 @@ export const SERIAL_ROUTES: readonly Route[] = [
       const { sql, state } = context;
       const revisions = part ? await findRevisions(sql, state, part) : [];
       const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
+
       const [hex = "", from = "0"] = after.split(".");
       const start = Buffer.from(hex, "hex").toString();
       const { rows, end } = await findSerialStock(sql, owner, { start, versions, limit: limit + 1 });
       const records = rows.map((it) => textIn(it, "record"));
       const inPeriod = await createdIn(sql, await eventRange(sql, service.chain, period), records);
+
       const items: SerialItem[] = [];
       let decrypted = 0;
       for (const [at, row] of rows.entries()) {
@@ -218,6 +220,7 @@ export const SERIAL_ROUTES: readonly Route[] = [
         const pageUntil = (position = 0) => ({ items, next: cursorAt(key, position) });
         if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
         if (!inPeriod.has(textIn(row, "record"))) continue;
+
         for await (const item of stockItems(context, row, key === start ? Number(from) : 0, limit + 1)) {
           // The pieces of a lot have the same status.
           if (status !== undefined && item?.status !== status) break;

@@ -38,12 +38,14 @@ export async function findStock(
       values: versions.map((it) => idToText("vers", it)),
     });
   }
+
   const [created, ...bounds] = allOf(recordFilter("stock.id", range));
   const rows = await sql.query(
     `SELECT id, batch_key FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created}
       ORDER BY batch_key, id LIMIT ?`,
     [...filters.flatMap((it) => it.values), ...bounds, limit + 1],
   );
+
   const items = rows
     .slice(0, limit)
     .map((it) => ({ id: storedId("lot", textIn(it, "id")), batchKey: textIn(it, "batch_key") }));

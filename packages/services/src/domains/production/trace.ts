@@ -119,25 +119,20 @@ export class Tracer {
   async node(id: string): Promise<TraceNode | undefined> {
     const found = (await this.lot(id)) ?? (await this.job(id)) ?? (await this.unit(id)) ?? this.shipment(id);
     if (found === undefined) return undefined;
+
     const { name = "", version, status, unit, balance, outsideSupplier, owner } = found;
     const { producers = [], certificates: passes = [], hasFailedInspection = false } = found;
     const { after, limit } = this.query;
-    const edges = found.edges.slice(0, limit).map((it) => ({
-      kind: it.kind,
-      record: it.record,
-      partner: it.partner,
-      quantity: it.quantity,
-      unit: it.unit,
-      kept: it.kept,
+    const edges = found.edges.slice(0, limit).map((edge) => ({
+      kind: edge.kind,
+      record: edge.record,
+      partner: edge.partner,
+      quantity: edge.quantity,
+      unit: edge.unit,
+      kept: edge.kept,
     }));
     const next = found.edges.length > limit ? after + limit : undefined;
-    const quality = {
-      producers,
-      certificates: passes,
-      hasFailedInspection,
-      hasDeviation: found.hasDeviation === true,
-    };
-    const outside = { outsideSupplier, delivery: found.delivery };
+
     return {
       id,
       name,
@@ -145,9 +140,13 @@ export class Tracer {
       status,
       unit,
       balance,
-      ...outside,
+      outsideSupplier,
+      delivery: found.delivery,
       owner,
-      ...quality,
+      producers,
+      certificates: passes,
+      hasFailedInspection,
+      hasDeviation: found.hasDeviation === true,
       edges,
       next,
       isImplicit: found.isImplicit,
@@ -180,10 +179,12 @@ export class Tracer {
     const id = idOf("lot", text);
     const lot = id && state.get(lots, id);
     if (id === undefined || lot === undefined) return undefined;
+
     const readable = this.read(lots, id);
     const incoming = await this.totals(text, "backward");
     const outgoing = await this.totals(text, "forward");
     if (readable === undefined && incoming.length + outgoing.length === 0) return undefined;
+
     const batch = lot.batch && state.get(batches, lot.batch);
     return {
       name: batch?.number ?? lot.class,
@@ -263,16 +264,20 @@ export class Tracer {
     const id = idOf("unit", text);
     const unit = id && state.get(units, id);
     if (unit === undefined) return undefined;
+
     const readable = this.read(units, id);
     const totals = [...(await this.totals(text, "backward")), ...(await this.totals(text, "forward"))];
     if (readable === undefined && totals.length === 0) return undefined;
+
     const edges = [...(await this.goodsEdges(text, totals))];
     const terms = unit.order && state.get(orders, unit.order)?.terms;
     if (terms !== undefined && edges.length <= this.query.limit) {
-      const [own, partner] =
-        this.query.direction === "forward" ? [unit.maker, terms.buyer] : [terms.buyer, unit.maker];
+      const isForward = this.query.direction === "forward";
+      const own = isForward ? unit.maker : terms.buyer;
+      const partner = isForward ? terms.buyer : unit.maker;
       if (this.isInScope(accountText(own))) edges.push({ kind: "ordered", partner, ...ONE_PIECE });
     }
+
     return {
       name: unit.serial,
       version: unit.version,

@@ -79,12 +79,16 @@ function recallsInThread(state: StateView, unit: Id<"unit">, { seq }: Unit): rea
 
 /** A request waits for the issuer, and an offer waits for the owner. */
 function remedyRows(state: StateView, id: Id<"unit">, owner: Id<"acct">, all: readonly Id<"rcll">[]) {
-  const [unit, steps, holds]: [string, NewRow[], NewRow[]] = [idToText("unit", id), [], []];
+  const unit = idToText("unit", id);
+  const steps: NewRow[] = [];
+  const holds: NewRow[] = [];
+
   for (const [recall, recallId] of new Map(all.map((it) => [idToText("rcll", it), it]))) {
     const key = { recall: recallId, unit: id };
     const request = state.get(refundRequests, key);
     const offer = state.get(remedyOffers, key);
     if (request === undefined && offer === undefined) continue;
+
     const notice = must(state.get(recalls, recallId), "a recall");
     const issuer = accountText(notice.issuer);
     if (request && notice.status === "OPEN") {
@@ -114,24 +118,29 @@ function remedyRows(state: StateView, id: Id<"unit">, owner: Id<"acct">, all: re
 export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
   const marks = openMarks(state, { kind: "unit", id });
   if (marks === undefined) return undefined;
+
   const { owner, custodian } = holdersOf(state, unit);
   const rowOf = (recall: Id<"rcll">, outcome: string) => ({
     subject: idToText("unit", id),
     recall: idToText("rcll", recall),
     outcome,
   });
+
   const marked = marks.flatMap(({ recall, isInPart, decision }) => {
     const remedy = state.get(remedies, { recall, unit: id })?.kind;
     // An installed part is reported through its top-level assembly.
     const isWaiting =
       !isResolved(decision) && (isInPart || remedy === undefined) && ["MADE", "LIVE"].includes(unit.status);
-    const row = rowOf(recall, remedy ?? (isInPart ? IN_PART : unit.status));
+    const otherwise = isInPart ? IN_PART : unit.status;
+    const row = rowOf(recall, remedy ?? otherwise);
     return partyRows(row, [unit.maker, owner, custodian], isWaiting ? [owner, custodian] : []);
   });
+
   const earlier = recallsInThread(state, id, unit);
   const repaired = earlier
     .filter((recall) => state.get(remedies, { recall, unit: id })?.kind === "repair")
     .flatMap((recall) => partyRows(rowOf(recall, "repair"), [unit.maker, unit.owner ?? unit.maker], []));
+
   return {
     recall_marks: [...marked, ...repaired],
     ...remedyRows(state, id, owner, [...marks.map((it) => it.recall), ...earlier]),

@@ -126,11 +126,13 @@ export async function findRecalledSales(
   const company = accountText(seller);
   const page = await markedPage(reader, recall, "lot", range, [company]);
   const texts = page.items.map((it) => textIn(it, "subject"));
+
   const shipped = (await queryEach(sql, SHIPPED, texts)).filter((it) => it["company"] === company);
   const shipmentOf = new Map(
     shipped.map((it) => [textIn(it, "source"), storedId("ship", textIn(it, "target"))]),
   );
   const reversals = Map.groupBy(await queryEach(sql, REVERSED, texts), (it) => textIn(it, "target"));
+
   const items = texts.flatMap((text) => {
     const id = storedId("lot", text);
     const shipment = shipmentOf.get(text);
@@ -275,17 +277,20 @@ export async function findDiversions(
   const [last] = await sql.query(LAST_EXAMINED, [height, position]);
   const end = last && [numberIn(last, "height"), numberIn(last, "position")];
   const rows = await sql.query(LOCATIONS, [height, position, ...(end ?? [0, 0]), me, me, CANDIDATES_MAX + 1]);
+
   const items: Diversion[] = [];
   for (const [at, row] of rows.entries()) {
     const market = textIn(row, "market");
     const country = textIn(row, "country");
     const source = LOCATION_SOURCES.find((it) => it === textIn(row, "source"));
-    if (source !== undefined && /^[A-Za-z]{2}$/.test(country) && isOutside(market, country)) {
+    const isDiverted = source !== undefined && /^[A-Za-z]{2}$/.test(country) && isOutside(market, country);
+    if (isDiverted) {
       const time = Nanos.of(BigInt(numberIn(row, "time")) * MILLISECOND);
       const unit = storedId("unit", textIn(row, "unit"));
       const serial = must(state.get(units, unit), "an indexed unit").serial;
       items.push({ unit, serial, market, source, country, time });
     }
+
     const isFull = items.length === limit || at === CANDIDATES_MAX - 1;
     if (isFull && at < rows.length - 1) return { items, next: `${row["height"]}-${row["position"]}` };
   }

@@ -117,24 +117,34 @@ function findingsOf(state: StateView, text: string): readonly Finding[] {
   const version = idFromText("vers", text);
   const lot = idFromText("lot", text);
   const unit = idFromText("unit", text);
-  if (!isRejection(version)) {
-    return [
-      ...recallFindings(state, { kind: "version", id: version }),
-      ...versionFindings(state, version),
-      ...recallFindings(state, { kind: "product", id: version }),
-    ];
-  }
-  if (!isRejection(lot)) {
-    const { certificates: passes = [] } = state.get(publicLots, lot) ?? {};
-    return [
-      ...pendingFindings(state, { kind: "lot", id: lot }, text),
-      ...recallFindings(state, { kind: "lot", id: lot }),
-      ...certificateFindings(state, passes),
-    ];
-  }
-  if (isRejection(unit)) return [];
+
+  if (!isRejection(version)) return findingsOfVersion(state, version);
+  if (!isRejection(lot)) return findingsOfLot(state, lot, text);
+  if (!isRejection(unit)) return findingsOfUnit(state, unit, text);
+  return [];
+}
+
+function findingsOfVersion(state: StateView, version: Id<"vers">): readonly Finding[] {
+  return [
+    ...recallFindings(state, { kind: "version", id: version }),
+    ...versionFindings(state, version),
+    ...recallFindings(state, { kind: "product", id: version }),
+  ];
+}
+
+function findingsOfLot(state: StateView, lot: Id<"lot">, text: string): readonly Finding[] {
+  const { certificates: passes = [] } = state.get(publicLots, lot) ?? {};
+  return [
+    ...pendingFindings(state, { kind: "lot", id: lot }, text),
+    ...recallFindings(state, { kind: "lot", id: lot }),
+    ...certificateFindings(state, passes),
+  ];
+}
+
+function findingsOfUnit(state: StateView, unit: Id<"unit">, text: string): readonly Finding[] {
   const record = state.get(publicUnits, unit);
   if (record === undefined) return [];
+
   return [
     ...pendingFindings(state, { kind: "unit", id: unit }, text),
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),

@@ -81,13 +81,17 @@ async function examineFleet(sql: Sql, state: StateView, owner: Id<"acct">): Prom
 
 type Limit = Pick<MaintenanceItem, "limit" | "meter" | "total" | "dueAt" | "status">;
 
+function limitStatus(total: number, dueAt: number, length: number): Limit["status"] {
+  if (total >= dueAt) return "overdue";
+  return dueAt - total <= length * DUE_SHARE ? "due" : "ok";
+}
+
 export function limitsOfUnit({ chain, plan }: ExaminedUnit): readonly Limit[] {
   return meterStatuses(chain, plan).flatMap(({ meter, total, serviceDueAt, lifeLimit }) => {
     const interval = plan?.meters.find((it) => it.meter === meter)?.serviceInterval;
     const limitOf = (limit: Limit["limit"], dueAt: number | undefined, length = 0): readonly Limit[] => {
       if (dueAt === undefined) return [];
-      const status = total >= dueAt ? "overdue" : dueAt - total <= length * DUE_SHARE ? "due" : "ok";
-      return [{ limit, meter, total, dueAt, status }];
+      return [{ limit, meter, total, dueAt, status: limitStatus(total, dueAt, length) }];
     };
     return [...limitOf("service", serviceDueAt, interval), ...limitOf("life", lifeLimit, lifeLimit)];
   });
@@ -156,6 +160,7 @@ async function maintenanceOf(
       source: line[unit.chain.findIndex((it) => hasOwnMeter(it, limit.meter))],
     }));
   });
+
   const rates = new Map<string, Rate | undefined>();
   const items: MaintenanceItem[] = [];
   let hasAllRates = true;
@@ -168,6 +173,7 @@ async function maintenanceOf(
     }
     items.push({ ...item, forecast: forecastOf(item, rates.get(key)) });
   }
+
   const shown = items.sort(byUrgency).slice(0, MAINTENANCE_ITEMS_MAX);
   return { items: shown, isComplete: isComplete && hasAllRates && shown.length === items.length };
 }

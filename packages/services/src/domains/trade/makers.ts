@@ -78,26 +78,31 @@ export async function examineMakers<T>(
     ...query.maker,
     ...(query.machine.length > 0 ? [withMachine] : []),
   ]);
+
   const rows = await sql.query(
     `SELECT k.id FROM makers k WHERE ${ofMaker} ORDER BY k.completed DESC, k.disputed, k.late, k.id LIMIT ? OFFSET ?`,
     [...parameters, CANDIDATES_MAX + 1, after],
   );
   const ids = rows.slice(0, CANDIDATES_MAX).map((it) => textIn(it, "id"));
+
   const budget = new ReadBudget();
   const items: T[] = [];
   let examined = 0;
   for (const text of ids) {
     if (items.length === limit || budget.isSpent) break;
     examined++;
+
     const id = storedId("acct", text);
     const participant = state.get(participants, id);
     if (participant?.status !== "VERIFIED" || !hasRole(participant, "maker", now)) continue;
+
     const resources = await readResources(sql, text, [ofMachine, ...machineParameters]);
     const result = budget.spend(() =>
       examine({ bidder: bidderOf(state, id, now), participant, ...resources }),
     );
     if (result !== undefined) items.push(result);
   }
+
   return { items, next: examined < rows.length ? `${after + examined}` : undefined };
 }
 
@@ -174,6 +179,7 @@ async function hasName(sql: Sql, typed: string): Promise<Condition> {
 
 export async function findMakers(sql: Sql, present: Present, query: MakerQuery): Promise<Page<FoundMaker>> {
   const { process, material, region, standard, minCompleted = 0, maxDisputedBps = BPS, after, limit } = query;
+
   const machine: Condition[] = [["m.kind = 'fabricator'"]];
   if (process !== undefined) machine.push(hasTag(`process:${process}`));
   if (material !== undefined) machine.push(hasTag(`material:${material}`));
@@ -184,19 +190,25 @@ export async function findMakers(sql: Sql, present: Present, query: MakerQuery):
       idToText("stnd", standard),
     ]);
   }
+
   const maker: Condition[] = [["k.completed >= ?", minCompleted]];
   if (query.q !== undefined) maker.push(await hasName(sql, query.q));
+
   return await examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {
     const { bidder, qualifications } = candidate;
-    const fits = (it: Id<"mach">) =>
+    const fits = (id: Id<"mach">) =>
       standard === undefined ||
-      meetsStandard(bidder, standard, resourcesOf(it, qualifications(standard, it)));
+      meetsStandard(bidder, standard, resourcesOf(id, qualifications(standard, id)));
     const fitting: Id<"mach">[] = [];
-    for (const it of new ReadBudget().take(candidate.machines)) if (fits(it)) fitting.push(it);
+    for (const id of new ReadBudget().take(candidate.machines)) {
+      if (fits(id)) fitting.push(id);
+    }
+
     // Undecided disputes alone exceed every rate, so the rate counts only if the query sets one.
     const hasRecord =
       query.maxDisputedBps === undefined || hasReputation(bidder, { minCompleted, maxDisputedBps });
     if (fitting.length === 0 || !hasRecord) return undefined;
+
     const shown = fitting.slice(0, MAKER_MACHINES_MAX).map((it) => describeMachine(bidder, it));
     return { ...describeMaker(candidate), machines: shown };
   });

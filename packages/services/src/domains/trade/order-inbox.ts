@@ -35,6 +35,7 @@ export function* orderEntries(
 ): Iterable<InboxEntry> {
   // The index can be behind the state.
   if (isOrderEnded(order)) return;
+
   const { terms, status, until, proposal, purchase } = order;
   const next = new OrderSteps(ctx, id, order);
   const isSide = isMe(ctx, terms.buyer, terms.maker);
@@ -45,17 +46,22 @@ export function* orderEntries(
       "The proposal lapses, or earlier if the order's status changes.",
     );
   }
+
   if (next.can("accept")) yield next.entry(purchase ? "shop.accept" : "order.accept");
   // The entry ends with the first sub-order or job, because the maker may make the parts itself.
-  if (next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined) {
+  const mustSourceParts =
+    next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined;
+  if (mustSourceParts) {
     yield beforeShipping(ctx, next, "order.sourceParts");
   }
   if (isInProduction(order)) yield* productionEntries(ctx, next, steps);
   if (next.can("deliver")) yield next.entry("order.deliver");
+
   if (isMe(ctx, terms.buyer)) yield* buyerEntries(ctx, next);
   if (isMe(ctx, terms.maker) && next.pending !== undefined && costsMaker(order, next.pending)) {
     yield next.announce("order.reviewOutcome");
   }
+
   if (next.can("rule") && dismissalOf(ctx) === undefined) yield next.entry("order.rule");
   if (next.can("approveRuling")) yield next.entry("order.approveRuling");
   else if (next.can("giveEvidence") && isSide) yield next.entry("order.giveEvidence");
@@ -91,6 +97,24 @@ function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
   return jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make";
 }
 
+function madeUnitsOf(ctx: InboxContext, order: Order) {
+  return order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
+}
+type MadeUnit = ReturnType<typeof madeUnitsOf>[number];
+
+interface Progress {
+  readonly made: readonly MadeUnit[];
+  /** The units that have passed their inspection, but that neither the maker nor the inspector holds. */
+  readonly away: readonly MadeUnit[];
+  readonly hasWaitingSteps: boolean;
+  readonly needsCertifier: boolean;
+}
+
+/** A step of the process has its own entry, which waits for the steps before it. */
+function hasStep(steps: readonly ProcessStep[], kind: ProcessStep["by"]): boolean {
+  return steps.some((it) => it.by === kind);
+}
+
 function* productionEntries(
   ctx: InboxContext,
   next: OrderSteps,
@@ -100,15 +124,17 @@ function* productionEntries(
   const { terms } = order;
   const due = (action: InboxEntry["action"]) => beforeShipping(ctx, next, action);
   const isMaker = isMe(ctx, terms.maker);
+
   const planned = order.jobs
     .map((id) => ctx.require(jobs, id))
     .reduce((sum, it) => sum + it.quantity - it.made, 0);
   if (isMaker && order.units.length + planned < terms.quantity) yield due(makingAction(ctx, order));
-  const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
+
+  const made = madeUnitsOf(ctx, order);
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
   if (isMaker && complete.length < made.length) yield due("order.assemble");
-  const failed = made.filter((it) => it.quality === "FAIL");
+
   // A laboratory that the terms do not name has no entry for this order, so the maker must ask it.
   const away = made.filter(
     ({ quality, custodian = terms.maker }) =>
@@ -119,17 +145,12 @@ function* productionEntries(
     return step === undefined || (step.by === "seal" && away.includes(unit)) ? [] : [{ unit: unit.id, step }];
   });
   yield* stepEntries(ctx, next, waiting);
-  // A step of the process has its own entry, which waits for the steps before it.
-  const isStep = (kind: ProcessStep["by"]) => steps.some((it) => it.by === kind);
+
   const needsInspection =
-    (terms.requiresInspection || terms.inspector !== undefined) && !isStep("inspection");
-  if (
-    needsInspection &&
-    isMe(ctx, terms.inspector ?? terms.maker) &&
-    complete.some((it) => it.quality === "NONE")
-  ) {
-    yield due("order.inspect");
-  }
+    (terms.requiresInspection || terms.inspector !== undefined) && !hasStep(steps, "inspection");
+  const mustInspect = needsInspection && isMe(ctx, terms.inspector ?? terms.maker);
+  if (mustInspect && complete.some((it) => it.quality === "NONE")) yield due("order.inspect");
+
   // A buyer activates seals when it receives the units.
   const activator = { inspector: terms.inspector, maker: terms.maker, buyer: undefined }[terms.activation];
   const boundSeals = made.flatMap((unit) =>
@@ -137,25 +158,48 @@ function* productionEntries(
   );
   const forCertifier = boundSeals.filter(({ unit, slot }) => replacementNeedsCertifier(ctx, unit, slot));
   if (isMe(ctx, activator) && boundSeals.length > forCertifier.length) yield due("order.activateSeals");
+
   if (!isMaker) return;
-  if (terms.requiresSeal && !isStep("seal") && made.some((it) => it.seals.length === 0)) {
+  if (terms.requiresSeal && !hasStep(steps, "seal") && made.some((it) => it.seals.length === 0)) {
     yield due("order.attachSeals");
   }
+  yield* shippingEntries(ctx, next, {
+    made,
+    away,
+    hasWaitingSteps: waiting.length > 0,
+    needsCertifier: forCertifier.length > 0,
+  });
+}
+
+/** The maker's entries for the problems that it must solve before shipping, or else for shipping itself. */
+function* shippingEntries(
+  ctx: InboxContext,
+  next: OrderSteps,
+  { made, away, hasWaitingSteps, needsCertifier }: Progress,
+): Iterable<InboxEntry> {
+  const { order } = next;
+  const due = (action: InboxEntry["action"]) => beforeShipping(ctx, next, action);
+
+  const failed = made.filter((it) => it.quality === "FAIL");
   yield* failed.map(({ id }) => about("unit", id, due("unit.replace")));
+
   const kept = away.find((it) => !isMe(ctx, it.offer?.to));
   if (kept !== undefined) yield about("unit", kept.id, due("unit.getBack"));
+
   const hasWarning = made.some(
-    (it) => it.quality !== "FAIL" && acknowledgementOfUnit(ctx, it.id, it) !== undefined,
+    (unit) => unit.quality !== "FAIL" && acknowledgementOfUnit(ctx, unit.id, unit) !== undefined,
   );
   if (hasWarning) yield due("order.reviewWarning");
+
   if (!next.can("ship")) return;
   const obstacles = shippingObstacles(ctx, order);
-  const isSealBroken = made.some((it) =>
-    it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
+  const isSealBroken = made.some((unit) =>
+    unit.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
-  if (obstacles.has("certificates") || isSealBroken || forCertifier.length > 0) {
+  const hasOpenWork = hasWaitingSteps || failed.length > 0 || away.length > 0 || hasWarning;
+  if (obstacles.has("certificates") || isSealBroken || needsCertifier) {
     yield due("order.unblock");
-  } else if (obstacles.size === 0 && waiting.length + failed.length + away.length === 0 && !hasWarning) {
+  } else if (obstacles.size === 0 && !hasOpenWork) {
     yield due(order.purchase ? "shop.ship" : "order.ship");
   }
 }

@@ -44,26 +44,24 @@ function participantReasons(rfq: Rfq, candidate: Candidate): readonly Reason[] {
   const reasons: Reason[] = [];
   const add = (criterion: string, isMet: boolean, detail: string) =>
     reasons.push({ criterion, isMet, detail });
+
   const isOwnParty = [rfq.buyer, inspector, carrier, arbiter].some(
     (it) => it !== undefined && !isIndependent(bidder, it, bidder.acting, bidder.now),
   );
   if (isOwnParty) add("independence", false, "independent of the buyer, inspector, carrier and arbiter");
+
   if (!hasRole(participant, "maker", rfq.decidedBy)) add("role", false, "role maker until the award");
   if (role !== undefined) add("role", hasRole(participant, role, bidder.now), `role ${role}`);
   if (invited.length > 0) {
-    add(
-      "invitation",
-      invited.some((it) => equalBytes(it, bidder.acting)),
-      "an invitation",
-    );
+    const isInvited = invited.some((it) => equalBytes(it, bidder.acting));
+    add("invitation", isInvited, "an invitation");
   }
+
   const hasRecord = hasReputation(bidder, rfq.eligibility);
-  if (minCompleted > 0 || maxDisputedBps < BPS || !hasRecord) {
-    add(
-      "reputation",
-      hasRecord,
-      `at least ${minCompleted} completed and at most ${maxDisputedBps / 100}% disputed`,
-    );
+  const asksForRecord = minCompleted > 0 || maxDisputedBps < BPS;
+  if (asksForRecord || !hasRecord) {
+    const detail = `at least ${minCompleted} completed and at most ${maxDisputedBps / 100}% disputed`;
+    add("reputation", hasRecord, detail);
   }
   return reasons;
 }
@@ -81,22 +79,20 @@ function withMachine(
     ...(regions.length === 0 ? [] : [`region ${regions.join(" or ")}`]),
   ].join(", ");
   const isMet = hasMatchingMachine(bidder, eligibility, resourcesOf(machine, []));
-  const reasons: Reason[] =
-    needs === ""
-      ? []
-      : [
-          {
-            criterion: "machine",
-            isMet,
-            detail: `a machine with ${needs}`.slice(0, DETAIL_CHARACTERS_MAX).toWellFormed(),
-          },
-        ];
+
+  const reasons: Reason[] = [];
+  if (needs !== "") {
+    const detail = `a machine with ${needs}`.slice(0, DETAIL_CHARACTERS_MAX).toWellFormed();
+    reasons.push({ criterion: "machine", isMet, detail });
+  }
+
   const qualifications = eligibility.standards.flatMap((id) => {
     const found = held(id, machine).find((it) => meetsStandard(bidder, id, resourcesOf(machine, [it])));
     const detail = `certification under ${bidder.get(standards, id)?.code ?? idToText("stnd", id)}`;
     reasons.push({ criterion: "standards", isMet: found !== undefined, detail });
     return found === undefined ? [] : [found];
   });
+
   return { machine, qualifications, reasons, unmet: reasons.filter((it) => !it.isMet).length };
 }
 

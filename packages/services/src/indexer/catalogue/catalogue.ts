@@ -44,6 +44,7 @@ function termsOf(
 /** Rewrites the rows and terms of these designs. A design keeps its number, which gives the order of age. */
 export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly string[]): Promise<void> {
   if (ids.length === 0) return;
+
   const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM designs");
   let last = numberIn(highest, "number");
   const terms = new Map<number, readonly string[]>();
@@ -53,12 +54,18 @@ export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly s
     const design = state.get(designs, storedId("dsgn", id));
     const version = state.get(designVersions, storedId("vers", versionId));
     if (design === undefined || version === undefined) return [];
-    const number = numberIn(source, "number") || ++last;
+
+    // A new design has no number yet.
+    const storedNumber = numberIn(source, "number");
+    if (!storedNumber) last++;
+    const number = storedNumber || last;
+
     const { policy, termsCode: licence, currency, price } = version;
     const labels = { owner: accountText(design.owner), policy, licence };
     const isAvailable = numberIn(source, "is_available");
     const designer = state.get(participants, design.owner)?.name ?? "";
     terms.set(number, isAvailable === 1 ? termsOf(source, designer, labels) : []);
+
     const titleKey = textIn(source, "title_key") || undefined;
     return [
       {
@@ -73,6 +80,7 @@ export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly s
       },
     ];
   });
+
   await queryEach(sql, "DELETE FROM designs WHERE number IN (?)", [...terms.keys()]);
   await insert(sql, "designs", rows);
   await writeTerms(sql, terms);

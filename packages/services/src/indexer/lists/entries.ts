@@ -63,29 +63,29 @@ function listsOf(
   const { record, parties, listing } = rows;
   const { status = "", readers: replaced = {}, byLabel } = listing;
   if (listing.isHidden) return [];
+
   const readers = [...parties.filter((it) => !(it.role in replaced)), ...partiesByRole(replaced)];
   const all = [...readers, ...partiesByRole(byLabel?.parties ?? {})];
   const listOf = (reader: string, roles: readonly string[]): List =>
     readers.some((it) => it.participant === reader)
       ? { reader, kind, access: "record", status, roles }
       : { reader, kind, access: "label", status: byLabel?.status ?? "", roles };
+
   const rolesByReader = new Map<string, string[]>();
   for (const { participant, role } of all) {
     const roles = rolesByReader.get(participant);
     if (roles === undefined) rolesByReader.set(participant, [role]);
     else if (!roles.includes(role)) roles.push(role);
   }
+
   const lists: List[] = [];
   for (const [reader, roles] of rolesByReader) {
-    lists.push(
-      listOf(
-        reader,
-        roles.sort((a, b) => (a < b ? -1 : 1)),
-      ),
-    );
+    roles.sort((a, b) => (a < b ? -1 : 1));
+    lists.push(listOf(reader, roles));
   }
   // Sales come from the stored blocks. Their own lists keep all other lists a function of the state.
   for (const reader of sellers) lists.push(listOf(reader, ["seller"]));
+
   const { visibility } = must(indexedEntities().get(kind), "an indexed kind");
   const audience = listing.audience ?? audienceOf(visibility, state, { key: toId(kind, id), value: record });
   if (audience !== undefined && audience !== "label") {

@@ -136,6 +136,7 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
   const { lists, patterns, namePrefix } = merge;
   const order = ORDERS[merge.sort];
   const end = patterns.length > 0 ? await endOfSearch(sql, merge) : undefined;
+
   const [hasWords, ...words] = allOf(patterns.map((it) => matches(sql.dialect, WORDS, it)));
   const textFilter = ({ matchingVersions: ids = [] }: StoredList): Condition =>
     ids.length === 0
@@ -145,6 +146,7 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
           ...words,
           ...ids,
         ];
+
   const filters: Condition[] = [];
   if (namePrefix !== undefined) filters.push(["name < ?", namePrefix + LAST_CHARACTER]);
   // With two lower bounds, SQLite may start every page at the first.
@@ -152,6 +154,7 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
   // For the same reason, the cursor replaces the bound at which the first page starts.
   const passed = merge.after && (order.direction === "ASC" ? { start: undefined } : { end: undefined });
   filters.push(...inRange("height, position", { ...merge.range, ...passed }));
+
   const [entries, ...parameters] = unionOf(
     lists.map((it) =>
       selectFrom(

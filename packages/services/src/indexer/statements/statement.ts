@@ -114,26 +114,28 @@ export async function findMovements(
   account: Id<"acct">,
   { after, limit, ...period }: Period & { readonly after: string | undefined; readonly limit: number },
 ): Promise<MovementsPage> {
-  const [newest = await lastHeightIn(sql, chain, account, period), index = ALL, returned = 0] =
-    after?.split(".").map(Number) ?? [];
+  const cursor = after?.split(".").map(Number) ?? [];
+  const newest = cursor[0] ?? (await lastHeightIn(sql, chain, account, period));
+  const [, index = ALL, returned = 0] = cursor;
   // The block of the cursor may have no movements left, and one more block shows that there is a next page.
   const heights = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: limit + 2 });
   const isComplete = chain.first <= 1;
+
   const items: Movement[] = [];
   const budget = new ReadBudget();
   let next: string | undefined;
   for (const height of heights) {
-    for (const it of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
-      if (!isInPeriod({ since: period.since }, timeOfReceipt(it.receipt))) {
-        return { items, next: undefined, isComplete };
-      }
-      const all = movementsIn(it, chain.view, account)
+    for (const event of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
+      const isBeforePeriod = !isInPeriod({ since: period.since }, timeOfReceipt(event.receipt));
+      if (isBeforePeriod) return { items, next: undefined, isComplete };
+
+      const all = movementsIn(event, chain.view, account)
         .filter(({ time }) => isInPeriod(period, time))
         .toReversed();
-      const start = height === newest && it.index === index ? returned : 0;
+      const start = height === newest && event.index === index ? returned : 0;
       const end = Math.min(all.length, start + limit - items.length);
       items.push(...all.slice(start, end));
-      next = `${height}.${it.index}.${end}`;
+      next = `${height}.${event.index}.${end}`;
       if (end < all.length) return { items, next, isComplete };
     }
     if (budget.hasTruncated) return { items, next, isComplete };
