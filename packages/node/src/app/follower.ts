@@ -73,6 +73,7 @@ export class Follower {
     this.options = options;
     this.loop = loop;
     this.mempool = mempool;
+
     const now = () => clock.now();
     const isInBlock = (txid: Txid) => this.isInBlock(txid);
     const network = this.createNetwork();
@@ -82,6 +83,7 @@ export class Follower {
       f: () => loop.committees.current.f,
       request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
     });
+
     const check = new TransactionCheck({
       chainId: chain.chainId,
       params,
@@ -91,6 +93,7 @@ export class Follower {
     });
     const forward = (bodies: readonly Uint8Array[]) => this.forward(bodies);
     this.transactions = new TransactionGossip({ ...chain, network, check, now, isInBlock, forward });
+
     this.blocks = new BlockGossip(executor.height, {
       chain,
       network,
@@ -102,6 +105,7 @@ export class Follower {
       apply: (from, block, bodies) => this.apply(from, block, bodies),
       announce: (finality) => this.announce(finality),
     });
+
     const file = { disk: localDisk, path: options.outboxPath, warn: (text: string) => log.warn(text) };
     this.outbox = new Outbox({ ...file, check, now, isInBlock, send: (bodies) => this.send(bodies) });
   }

@@ -108,15 +108,18 @@ export class LocalNetwork<Op extends Named> {
     const { ledger, directory } = this;
     const genesisFile = join(directory, "genesis.json");
     writeFileSync(genesisFile, JSON.stringify(this.genesis.json));
+
     const members = await Promise.all(keys.map(async (key) => ({ key, port: await freePort() })));
     const addresses = members.map(({ key, port }) =>
       parsePeerFlag(`${bytesToHex(signerOf(key).publicKey)}@/ip4/${HOST}/tcp/${port}`),
     );
+
     const passphrase = () => Promise.reject(new Error("no key of a local network is encrypted"));
     const starts = members.map(async ({ key, port }, at) => {
       const home = join(directory, `home-${at}`);
       const validatorKeyFile = join(directory, `key-${at}.json`);
       await writeKeyFile(validatorKeyFile, key, undefined);
+
       const settings = { ...shared, "p2p.port": `${port}` };
       const peers = addresses.toSpliced(at, 1);
       await createHome(ledger, {
@@ -127,9 +130,11 @@ export class LocalNetwork<Op extends Named> {
         settings,
         peers,
       });
+
       const opened = await openHome(ledger, home, { flags: {}, env: {}, passphrase });
       this.nodes.push(await EmbeddedNode.start(ledger, opened));
     });
+
     // After a failure, `stop` must find every node that did start.
     await Promise.allSettled(starts);
     await Promise.all(starts);

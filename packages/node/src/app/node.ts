@@ -362,8 +362,13 @@ export class TouchmarkNode {
 
   private createLivenessMonitor(): LivenessMonitor {
     const { key, clocks, executor, protocol } = this;
-    const isStopped = () =>
-      this.halted !== undefined || this.sync.targetHeight !== undefined || executor.hasWaitedForTree;
+    const replicaState = () => {
+      const isStopped =
+        this.halted !== undefined || this.sync.targetHeight !== undefined || executor.hasWaitedForTree;
+      if (isStopped) return "stopped";
+      return protocol.loop.isRunning ? "running" : "starting";
+    };
+
     return new LivenessMonitor({
       key,
       clocks,
@@ -374,7 +379,7 @@ export class TouchmarkNode {
         finalHeight: this.finalHeights.latest,
         networkHeight: this.networkHeight,
         peers: this.transport.connections.map((it) => it.key),
-        replica: isStopped() ? "stopped" : protocol.loop.isRunning ? "running" : "starting",
+        replica: replicaState(),
         params: this.paramsInForce,
       }),
     });

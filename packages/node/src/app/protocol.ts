@@ -11,7 +11,7 @@ import { decode, Epoch, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
 import { ConsensusLoop } from "../consensus/loop.ts";
-import type { LoopListener, WalPort, WitnessesPort } from "../consensus/ports.ts";
+import type { LoopListener, MempoolPort, WalPort, WitnessesPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
 import { NodeMempool } from "../mempool/node-mempool.ts";
@@ -72,13 +72,17 @@ export interface Protocol {
 export function createProtocol(options: ProtocolOptions): Protocol {
   const { replica, key, clock, guardedWal, bodies, executor, pool, transport, listener } = options;
   const peers = () => transport.connections.map((it) => it.key);
+
   const fallback = new FallbackPeers({
     peers,
     isValidator: (peer) => loop.committees.current.indexOf(peer) !== undefined,
     isStalled: () => follower.isStalled,
   });
-  const route = (peer: PeerKey): PeerKey =>
-    loop.committees.hasLane && options.missedChange(Epoch.min) === undefined ? peer : fallback.choose(peer);
+  const route = (peer: PeerKey): PeerKey => {
+    const isCurrentValidator = loop.committees.hasLane && options.missedChange(Epoch.min) === undefined;
+    return isCurrentValidator ? peer : fallback.choose(peer);
+  };
+
   // E-11: of the parameters that decide which transactions are admitted, only this one changes between epochs.
   const params: Params = {
     ...replica.params,
@@ -87,6 +91,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     },
   };
   const withEpochParams = { ...options, replica: { ...replica, params } };
+
   const mempool: NodeMempool = createMempool(withEpochParams, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     ...options.fork,
@@ -97,18 +102,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     clock,
     wal: guardedWal,
     executor,
-    mempool: {
-      restore(records) {
-        const missing = mempool.restore(records, bodies);
-        bodies.clear();
-        return missing;
-      },
-      bodyOf: (txid) => mempool.bodyOf(txid),
-      isWithinBudget: (txid) => mempool.core.isWithinBudget(txid),
-      fetch: (txids, from) => mempool.core.fetch(txids, from),
-      release: (txids) => mempool.core.release(txids),
-      dropped: (refs) => mempool.core.dropped(refs),
-    },
+    mempool: mempoolPortOf(mempool, bodies),
     peers: { send: (to, bytes) => void transport.send(route(to), "consensus", bytes) },
     verifier: countingVerifier,
     verifierPool: pool,
@@ -144,12 +138,14 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   });
   executor.onExecuted = (report) => loop.executed(report);
   executor.onSpeculated = (result) => loop.step({ kind: "speculated", ...result });
+
   const rateLimiter = new PeerRateLimiter({
     now: () => performance.now(),
     pause: (peer) => transport.pause(peer, "consensus"),
     resume: (peer) => transport.resume(peer, "consensus"),
     flooded: (peer) => listener.fault(peer, "FLOOD"),
   });
+
   const followers: FollowerLinks = {
     ownKey: key,
     committees: loop.committees,
@@ -157,16 +153,35 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
   };
   const follower: Follower = new Follower(withEpochParams, loop, mempool);
+
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
     if (options.isClockWrong()) {
       return Promise.resolve(transactions.map(() => ({ status: "rejected", code: "NODE_CLOCK_WRONG" })));
     }
+
     if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
     return follower.submit(transactions.map((it) => it.bytes));
   };
+
   return { loop, mempool, rateLimiter, follower, submit };
+}
+
+/** The mempool as the consensus loop sees it. */
+function mempoolPortOf(mempool: NodeMempool, recoveredBodies: Map<string, Uint8Array>): MempoolPort {
+  return {
+    restore(records) {
+      const missing = mempool.restore(records, recoveredBodies);
+      recoveredBodies.clear();
+      return missing;
+    },
+    bodyOf: (txid) => mempool.bodyOf(txid),
+    isWithinBudget: (txid) => mempool.core.isWithinBudget(txid),
+    fetch: (txids, from) => mempool.core.fetch(txids, from),
+    release: (txids) => mempool.core.release(txids),
+    dropped: (refs) => mempool.core.dropped(refs),
+  };
 }
 
 /** `loop` is a function because the mempool and the loop refer to each other. */

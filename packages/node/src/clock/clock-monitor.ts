@@ -96,6 +96,17 @@ interface Measurement extends LaneClock {
   readonly exactOffset: bigint;
 }
 
+/** `contradicting` are the validators whose clocks are all ahead of this node's, or all behind it. */
+function wrongClockFault(contradicting: readonly Measurement[], committee: Committee): ClockFault {
+  const sorted = contradicting.toSorted((a, b) => Number(a.exactOffset - b.exactOffset));
+  const offset = offsetInWords(-must(sorted[sorted.length >> 1], "the median offset").exactOffset);
+  const fix = "Correct the system clock. The node then resumes by itself.";
+  return {
+    isWrong: true,
+    message: `This node's clock is ${offset}, according to ${contradicting.length} of ${committee.n} validators. ${fix}`,
+  };
+}
+
 /** N-23: tracks this node's clock and the other validators' clocks, and logs warnings about skew. */
 export class ClockMonitor {
   private readonly options: ClockMonitorOptions;
@@ -177,9 +188,11 @@ export class ClockMonitor {
   get networkTime(): bigint {
     const now = this.options.now();
     if (this.fault?.isWrong !== true) return now;
+
     const f = this.options.committee()?.f ?? 0;
     const offsets = this.fresh.map((it) => it.exactOffset).sort((a, b) => Number(a - b));
-    const [low = 0n, high = 0n] = [offsets[f], offsets.at(-1 - f)];
+    const low = offsets[f] ?? 0n;
+    const high = offsets.at(-1 - f) ?? 0n;
     return now + (low < 0n ? low : 0n) + (high > 0n ? high : 0n);
   }
 
@@ -201,19 +214,16 @@ export class ClockMonitor {
     const { fresh } = this;
     const ahead = fresh.filter((it) => it.exactOffset > this.toleranceOf(it));
     const behind = fresh.filter((it) => it.exactOffset < -this.toleranceOf(it));
+
     const isValidator = committee.indexOf(ownKey) !== undefined;
-    const isAgreed = fresh.length - ahead.length - behind.length + Number(isValidator) >= committee.quorum;
-    const others = [ahead, behind].find((it) => it.length > committee.f);
-    if (others !== undefined && !isAgreed) {
-      const sorted = others.toSorted((a, b) => Number(a.exactOffset - b.exactOffset));
-      const offset = offsetInWords(-must(sorted[sorted.length >> 1], "the median offset").exactOffset);
-      const fix = "Correct the system clock. The node then resumes by itself.";
-      return {
-        isWrong: true,
-        message: `This node's clock is ${offset}, according to ${others.length} of ${committee.n} validators. ${fix}`,
-      };
-    }
-    if (!isValidator || now - (this.unconfirmedSince ?? now) < UNCONFIRMED_MAX) return undefined;
+    const agreeing = fresh.length - ahead.length - behind.length + Number(isValidator);
+    const isAgreed = agreeing >= committee.quorum;
+    const contradicting = [ahead, behind].find((it) => it.length > committee.f);
+    if (contradicting !== undefined && !isAgreed) return wrongClockFault(contradicting, committee);
+
+    const unconfirmedFor = now - (this.unconfirmedSince ?? now);
+    if (!isValidator || unconfirmedFor < UNCONFIRMED_MAX) return undefined;
+
     const reasons = committee.keys.flatMap((key) => {
       const name = `Validator ${bytesToHex(key).slice(0, KEY_DIGITS)}`;
       const clock = fresh.find((it) => equalBytes(it.key, key));
@@ -221,6 +231,7 @@ export class ClockMonitor {
       const differs = ahead.includes(clock) || behind.includes(clock);
       return differs ? `${name} has a clock that is ${offsetInWords(clock.exactOffset)}.` : [];
     });
+
     const need = `This node signs no timestamps until ${committee.quorum - 1} other validators agree with its clock.`;
     return { isWrong: false, message: [need, ...reasons.slice(0, NAMED_MAX)].join(" ") };
   }

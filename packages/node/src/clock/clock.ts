@@ -57,7 +57,8 @@ function initialWallOffset(sources: TimeSources): bigint {
     if (edge !== undefined) edges.push(edge);
   }
   if (edges.length === 0) return coarseWallOffset(sources);
-  const sorted = edges.toSorted((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+
+  const sorted = edges.toSorted((a, b) => Number(a - b));
   return must(sorted[sorted.length >> 1], "the median sample");
 }
 

@@ -42,25 +42,31 @@ export function setSetting(home: string, text: string, value: string): void {
     const detail = `unknown setting${match === undefined ? "" : ` (did you mean ${match}?)`}`;
     throw new NodeError("CONFIG_INVALID", { at: text, detail });
   }
+
   const { config } = homePaths(home);
   readConfig({ path: config, flags: { [name]: value }, env: {} });
+
   const path = realpathSync(config);
   const temporary = `${path}.new-${process.pid}`;
   try {
     const { mode } = statSync(path);
     const changed = withSetting(readFileSync(path, "utf8"), name, value);
-    const descriptor = openSync(temporary, "wx", 0o600);
-    try {
-      fchmodSync(descriptor, mode);
-      writeFileSync(descriptor, changed, { flush: true });
-    } finally {
-      closeSync(descriptor);
-    }
+    writeNewFile(temporary, changed, mode);
     readConfig({ path: temporary, flags: {}, env: {} });
     renameSync(temporary, path);
     syncDirectoryOf(path);
   } catch (error) {
     rmSync(temporary, { force: true });
     throw toHomeError(error, path);
+  }
+}
+
+function writeNewFile(path: string, text: string, mode: number): void {
+  const descriptor = openSync(path, "wx", 0o600);
+  try {
+    fchmodSync(descriptor, mode);
+    writeFileSync(descriptor, text, { flush: true });
+  } finally {
+    closeSync(descriptor);
   }
 }

@@ -181,28 +181,33 @@ export async function createHome(ledger: Ledger, options: CreateHomeOptions): Pr
   if (exists && readdirSync(options.home).some((name) => !EARLIER_ENTRIES.includes(name))) {
     throw new NodeError("HOME_EXISTS", { at: options.home });
   }
+
   const { genesisFile, secretFile } = options;
   const genesis = readGenesis(ledger, genesisFile);
   if (secretFile === undefined && genesis.secretDigest !== undefined) {
     throw new NodeError("SECRET_REQUIRED", { at: genesisFile });
   }
   const secrets = secretFile === undefined ? NO_SECRETS : readSecretFile(secretFile, genesis);
+
   const tempPath = `${options.home}.new-${process.pid}`;
   const paths = homePaths(tempPath);
   try {
     createDirectory(join(tempPath, "config"));
     mkdirSync(paths.data, { mode: 0o700 });
     writeFileSync(paths.config, renderConfig(options));
+
     // Validate the generated configuration by reading it back.
     const config = readConfig({ path: paths.config, flags: {}, env: {} });
     requireSecretForMembers(config, secrets, genesisFile);
     requireMembersMode(config, genesis, genesisFile);
+
     copyFileSync(genesisFile, paths.genesis);
     writeSecretFile(paths.secret, secrets);
     await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, config, paths.validatorKey));
     await installEncryptionKeys(options, paths.encryptionKeys);
     syncTree(tempPath);
+
     if (exists) {
       // Move `config` last, because its presence marks the home as initialised.
       for (const name of ["data", "config"]) renameSync(join(tempPath, name), join(options.home, name));
@@ -212,6 +217,7 @@ export async function createHome(ledger: Ledger, options: CreateHomeOptions): Pr
     }
     syncPath(options.home);
     syncDirectoryOf(options.home);
+
     return { home: options.home, chainId: genesis.chainId, key };
   } catch (error) {
     rmSync(tempPath, { recursive: true, force: true });

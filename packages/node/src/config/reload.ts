@@ -48,6 +48,7 @@ export function planReload(current: OpenedHome, overrides: Overrides): ReloadPla
   const { paths } = current;
   const text = readConfigText(paths.config);
   const wanted = readConfig({ path: paths.config, ...overrides }, text);
+
   const reason = whyIncomplete(text, current.config, wanted);
   if (reason !== undefined) {
     throw new NodeError("CONFIG_INVALID", {
@@ -57,11 +58,13 @@ export function planReload(current: OpenedHome, overrides: Overrides): ReloadPla
   }
   checkConfig({ ...current, config: wanted });
   const wantedTls = readTlsFiles(paths.home, wanted, current.tls);
+
   // A listener cannot switch between HTTP and HTTPS.
   const switchesTls = (wantedTls === undefined) !== (current.tls === undefined);
   const isLive = (name: SettingName) => isReloadable(name) && !(switchesTls && name.startsWith("api.tls-"));
   const different = SETTING_NAMES.filter((it) => wanted[it] !== current.config[it]);
   const live = different.filter(isLive);
+
   const config = {
     ...current.config,
     ...Object.fromEntries(live.map((it) => [it, wanted[it]])),
@@ -70,6 +73,7 @@ export function planReload(current: OpenedHome, overrides: Overrides): ReloadPla
   const home = { ...current, config, tls: switchesTls ? current.tls : wantedTls };
   // The mixture of old and new settings must be safe too.
   checkConfig(home);
+
   const certificate = home.tls?.cert === current.tls?.cert ? [] : ["TLS certificate"];
   return {
     home,

@@ -223,6 +223,7 @@ export class ConsensusLoop {
   /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
   receive(from: PeerKey, bytes: Uint8Array): void {
     if (!this.running) return;
+
     const decoded = decode(messageSchema, bytes);
     if (isRejection(decoded)) {
       this.options.listener.rejected(from, decoded.code);
@@ -231,21 +232,30 @@ export class ConsensusLoop {
       return;
     }
     this.options.listener.observed?.(from, decoded);
+
     const message = this.screen(decoded);
-    if (message === undefined || (message.kind === "snapshot" && this.options.prefersBlocks?.())) return;
-    if (message.kind === "block") void this.verifyBlock(from, message, bytes);
-    else if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
-    else {
-      const verified = this.messages.verify(message);
-      if (isRejection(verified)) {
-        this.reject(from, message, verified.code, this.committees.current.epoch);
-        return;
-      }
-      if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined) {
-        this.peerHeights.record(from, message.height);
-      }
-      void this.accept(from, verified);
+    if (message === undefined) return;
+    if (message.kind === "snapshot" && this.options.prefersBlocks?.()) return;
+
+    if (message.kind === "block") {
+      void this.verifyBlock(from, message, bytes);
+      return;
     }
+    if (isCostlyToVerify(message)) {
+      void this.verifyOffThread(from, message, bytes);
+      return;
+    }
+
+    const verified = this.messages.verify(message);
+    if (isRejection(verified)) {
+      this.reject(from, message, verified.code, this.committees.current.epoch);
+      return;
+    }
+
+    if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined) {
+      this.peerHeights.record(from, message.height);
+    }
+    void this.accept(from, verified);
   }
 
   /**

@@ -143,23 +143,28 @@ export class BlockExecutor {
       if (isCheckpoint) this.snapshots.pin(height);
       return { outcome, admissionChanges: [], writeMs: 0 };
     }
+
     assert(height === this.store.height + 1, "blocks must be delivered in order");
     this.requireMatch(
       this.latestBlockHash(),
       block.parentBlockHash,
       `the block at height ${height} does not extend the previous block`,
     );
+
     // N-371: this is where an outdated node stops.
     loadRules(this.start.ledger, this.store.state.store, this.store.path, block);
     const { secret } = this.requireSalts(height);
     // T-18: the switch discards the old tree, which a restart needs until this block is durable.
     if (!equalBytes(secret, this.store.state.commitment.keying.secret)) this.store.flushWithTree();
+
     const applied = this.engine.applyBlock(inputOf(block, bodies));
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
+
     const executedAt = performance.now();
     this.store.append({ block, encodedBlock, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
+
     this.recentStates.clear();
     if (isCheckpoint) this.snapshots.pin(height);
     for (const report of faultReports(applied)) this.onFault(report);

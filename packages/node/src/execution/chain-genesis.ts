@@ -43,15 +43,18 @@ export function readChainGenesis(
     ledger.catalog.keyspaceNumbers.every((number) => number < tables.finalities.number),
     "keyspace numbers must be lower than table numbers",
   );
+
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ledger, ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, settings, writes, isEarlierVersion } = start;
   assert(isSecretOf(nativeHasher, start, secret), "the ledger secret must match the genesis");
+
   const chain = { ...ports, chainId, secret, laterSecrets, certificates: certificateVerifier(ports) };
   const store = new MemoryStore();
   const { root } = StateStore.create(ledger.catalog, chain, store, writes).head;
   const [first] = readAll(store, ledger.registry.timerSpace);
+
   const genesis = { digest, time, settings, stateRoot: root, validators: toValidatorKeys(validators) };
   return {
     ledger,

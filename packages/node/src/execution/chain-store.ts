@@ -132,6 +132,7 @@ export class ChainStore implements ArchiveStore {
     this.blocks = new BlockHistory(start.ledger, store, disk);
     this.lanes = new LaneHistory(store, disk);
     this.pages = pages;
+
     const state = openChainState(store, start, {
       paging: { pages, cacheBytes },
       onProgress: options.onTreeProgress,
@@ -143,12 +144,14 @@ export class ChainStore implements ArchiveStore {
       completeFlush: () => state.completeFlush(),
     });
     state.requestSave();
+
     this.start = start;
     this.keepsHistory = keepsHistory;
     this.first = firstStoredHeight(store);
     this.firstLanes = readRecord(store, tables.firstLanes, SINGLETON_KEY);
     logs.blocks.firstHeight = this.first;
     logs.lanes.firstHeight = this.firstLanes ?? Height.min;
+
     if (keepsHistory && !hasHistory(store)) {
       store.write([recordWrite(tables.earliestState, SINGLETON_KEY, this.height)]);
     }
@@ -156,6 +159,7 @@ export class ChainStore implements ArchiveStore {
     if (!keepsHistory && hasHistory(store)) {
       this.endOfHistory = [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }];
     }
+
     this.flush();
   }
 

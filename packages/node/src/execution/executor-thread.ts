@@ -120,6 +120,7 @@ export class ExecutorThread implements ExecutorPort {
     this.genesis = info.genesis;
     this.reader = reader;
     this.senders = new SenderCache(reader.view);
+
     this.rpc = new WorkerRpc<ExecutorApi, ExecutorEvents>(worker, {
       origin: ORIGIN,
       handlers: {
@@ -139,6 +140,7 @@ export class ExecutorThread implements ExecutorPort {
         failed: (error) => this.fail(deserializeError(error)),
       },
     });
+
     worker.once("exit", () => {
       this.hasExited = true;
     });
@@ -152,6 +154,7 @@ export class ExecutorThread implements ExecutorPort {
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
+
     let database: Database | undefined;
     let worker: Worker | undefined;
     try {
@@ -162,13 +165,8 @@ export class ExecutorThread implements ExecutorPort {
         path,
       });
       const startup = await startupOf(worker, onTreeProgress);
-      return new ExecutorThread(
-        ledger,
-        worker,
-        startup,
-        await ChainReader.open(ledger, path, { checksTables: false }),
-        database,
-      );
+      const reader = await ChainReader.open(ledger, path, { checksTables: false });
+      return new ExecutorThread(ledger, worker, startup, reader, database);
     } catch (error) {
       await worker?.terminate();
       await database?.close();

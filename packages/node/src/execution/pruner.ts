@@ -84,10 +84,13 @@ export class Pruner {
     const { store } = this;
     const latest = store.blocks.block(store.height)?.horizon;
     if (latest === undefined) return 0;
+
     const limit = Math.min(below, store.height - retention.heights);
     const oldest = latest - retention.time;
-    let [first, end]: [number, number] = [store.first, Math.max(store.first, limit)];
+
     // Horizons increase with height, so binary search finds the first height within the retention time.
+    let first: number = store.first;
+    let end = Math.max(store.first, limit);
     while (first < end) {
       const middle = Math.floor((first + end) / 2);
       const horizon = store.blocks.block(Height.of(middle))?.horizon;

@@ -14,30 +14,38 @@ export interface Restart {
 
 export async function reconcileWithWal(executor: Executor, records: readonly WalRecord[]): Promise<Restart> {
   const { height, reader } = executor;
-  const entries = records.flatMap((it): readonly WalEntry[] =>
-    it.kind === "checkpoint"
-      ? [{ kind: "finality", finality: it.checkpoint.finality }, ...it.checkpoint.retained]
-      : [it],
-  );
+  const entries = records.flatMap(entriesOf);
   const certificates = entries.flatMap((it) => (it.kind === "finality" ? [it.finality] : []));
+
   await restoreSetChanges(executor, records);
   await restoreCertificates(executor, certificates);
+
   // The node reports a height as final only after it has delivered that height, which needs its cut.
   const cuts = new Set(entries.flatMap((it) => (it.kind === "cut" ? [it.cut.height] : [])));
   const lost = certificates.map((it) => it.height).filter((it) => it > height && cuts.has(it));
-  const [{ first }, archived = 0] = [reader, await reader.latestArchived()];
+
+  // A replica does not archive the heights before its checkpoint. If the crash lost some of them, the WAL
+  // was not truncated yet, and the replica can start from an earlier point.
+  const archived = (await reader.latestArchived()) ?? 0;
+  const { first } = reader;
+  const startingRecords = records.map((record, index): WalRecord => {
+    if (record.kind !== "checkpoint" || index === 0) return record;
+    const { finality } = record.checkpoint;
+    const isUnarchived = finality.height > archived && finality.height >= first && finality.height <= height;
+    return isUnarchived ? { kind: "finality", finality } : record;
+  });
+
   return {
-    // A replica does not archive the heights before its checkpoint. If the crash lost some of them, the WAL
-    // was not truncated yet, and the replica can start from an earlier point.
-    records: records.map((it, i) => {
-      if (it.kind !== "checkpoint" || i === 0) return it;
-      const { finality } = it.checkpoint;
-      const isUnarchived =
-        finality.height > archived && finality.height >= first && finality.height <= height;
-      return isUnarchived ? { kind: "finality", finality } : it;
-    }),
+    records: startingRecords,
     replayHeight: Height.of(lost.reduce((max, it) => Math.max(max, it), 0)),
   };
+}
+
+/** A checkpoint stands for its certificate and the entries that it retains. */
+function entriesOf(record: WalRecord): readonly WalEntry[] {
+  if (record.kind !== "checkpoint") return [record];
+  const { finality, retained } = record.checkpoint;
+  return [{ kind: "finality", finality }, ...retained];
 }
 
 /** N-710: an imported state comes without the earlier validator set changes, but every checkpoint has them. */

@@ -159,6 +159,7 @@ export class StateImport {
     const { store, pages } = this.storage;
     // Opening the state releases pages that the last flush may still need.
     store.flush();
+
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
     loadRules(start.ledger, store, this.target.path);
@@ -173,10 +174,12 @@ export class StateImport {
       commitment,
       recentList,
     });
+
     const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
     assert(equalBytes(block.hash, blockHash), "the imported block hash must match the certificate");
     const results = { height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot };
     const outcome = { ...results, receipts: 0, events: 0, ...consensusFieldsOf(engine.consensusState()) };
+
     store.write([
       ...records,
       recordWrite(tables.adopted, height, outcome),

@@ -97,6 +97,7 @@ export class BlockGossip {
     const { chain, verify, apply } = this.options;
     const gossiped = decode(gossipedBlock, bytes);
     if (isRejection(gossiped)) return "MALFORMED";
+
     const { cut, finality, batches } = gossiped;
     const shouldIgnore = () =>
       !this.options.trustsEpoch() ||
@@ -104,14 +105,18 @@ export class BlockGossip {
       this.relayed.has(cut.height) ||
       cut.height <= this.deliveredHeight - HEIGHTS_NEAR;
     if (shouldIgnore()) return "ignore";
+
     const content = contentOf(gossiped);
     if (content === undefined) return "MALFORMED";
     if (!matchesBlockHash(chain, finality, content) || !areCovered(chain, gossiped)) return "SIGNATURE";
+
     const block = { kind: "block", cut, finality, batches } as const;
     const epoch = this.options.epoch();
     const code = await verify(block);
     if (code !== undefined) return isSendersFault(block, code, epoch) ? "SIGNATURE" : "ignore";
+    // The node may have moved on during the verification.
     if (shouldIgnore()) return "ignore";
+
     this.markRelayed(cut.height);
     const ahead = cut.height - this.deliveredHeight;
     const isWanted = ahead > 0 && ahead <= HEIGHTS_NEAR;

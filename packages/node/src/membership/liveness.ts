@@ -212,19 +212,23 @@ export class LivenessMonitor {
     const connected = new Set(sample.peers.map(bytesToKey));
     const isStopped = sample.replica === "stopped";
     const isFollower = this.own === undefined;
-    const items = [...this.tracked].map(([id, it]) => {
-      const { key, name } = it;
+
+    const items = [...this.tracked].map(([id, validator]) => {
+      const { key, name } = validator;
       const absence = equalBytes(key, this.options.key)
-        ? this.ownAbsence(it, sample)
-        : this.absenceOf(it, connected.has(id), sample);
-      return { key, name, missedVotes: isFollower ? undefined : it.missedVotes, absence };
+        ? this.ownAbsence(validator, sample)
+        : this.absenceOf(validator, connected.has(id), sample);
+      return { key, name, missedVotes: isFollower ? undefined : validator.missedVotes, absence };
     });
+
     const margin = items.filter((it) => it.absence === undefined).length - this.required;
     // A follower need not connect to the validators, so too few connections do not show a lost quorum.
     const isKnown = items.length > 0 && !isStopped && !(isFollower && margin < 0);
+
     const { blockAgeSeconds } = this;
     const isStalled = blockAgeSeconds > Number((sample.params.idleInterval + IDLE_MARGIN) / SECOND);
     const hasChainStopped = !isStopped && (isFollower ? isStalled : margin < 0);
+
     return {
       blockAgeSeconds,
       isStalled,

@@ -20,7 +20,7 @@ import {
   type Signer,
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/engine";
+import { laterSecretDigest, SINGLETON_KEY, type StateView, validatorSet } from "@touchmark/engine";
 import type { TrustPoint } from "@touchmark/light";
 import type { Clock } from "../clock/clock.ts";
 import type { ConfiguredPeer } from "../config/config.ts";
@@ -101,10 +101,11 @@ export class Membership {
   readonly duties: ValidatorDuties | undefined;
 
   constructor(options: MembershipOptions) {
-    const { home, signer, hasher, executor, transport, guard } = options;
+    const { home, signer, hasher, executor, transport } = options;
     const { publicKey: key } = signer;
     assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
     this.options = options;
+
     this.versions = new PeerVersions(executor.ledger, (...request) => transport.request(...request));
     this.dialBack = new DialBackServer(transport);
     this.results = new PeerResults({
@@ -113,6 +114,7 @@ export class Membership {
       reader: executor.reader,
       request: (...request) => transport.request(...request),
     });
+
     const { view } = executor.reader;
     const keys = { chainId: executor.chainId, hasher, verifier: nativeVerifier, signer };
     const forks = readForks(home.paths);
@@ -128,6 +130,7 @@ export class Membership {
         this.members.exchangeWithAll();
       },
     });
+
     const laterValidators = () => (this.missed.exist ? this.missed.committee.keys : []);
     this.followers = new FollowerSet({
       ...options,
@@ -142,6 +145,7 @@ export class Membership {
       path: join(home.paths.data, "addresses"),
       isMember: (peer) => [...membersIn(view), ...laterValidators()].some((it) => equalBytes(it, peer)),
     });
+
     this.configured = this.createConfiguredPeers(trusted);
     this.members = new PeerSet({
       ownKey: key,
@@ -163,11 +167,25 @@ export class Membership {
         if (isMember) options.onBecameMember();
       },
     });
+
     const isUp = (peer: PeerKey): boolean => transport.peers.some((it) => equalBytes(it.key, peer));
     this.witnesses = this.createWitnesses({ ...keys, forks }, isUp);
+
     // A follower signs no batches or votes, so it needs no signing check. On becoming a member, it restarts.
     if (!this.members.isMember) return;
-    this.check = new SigningCheck({
+
+    this.check = this.createSigningCheck(key, isUp);
+    const { log } = options;
+    this.slowCheckTimer = setTimeout(() => log(STILL_WAITING), SLOW_CHECK_MS);
+    const cancelWarning = () => clearTimeout(this.slowCheckTimer);
+    void this.check.passed.then(cancelWarning, cancelWarning);
+
+    this.duties = this.createDuties(view);
+  }
+
+  private createSigningCheck(key: PeerKey, isUp: (peer: PeerKey) => boolean): SigningCheck {
+    const { guard, transport } = this.options;
+    return new SigningCheck({
       ownSeq: guard.latestSeqOf(key),
       ownKey: key,
       committee: () => this.missed.committee,
@@ -176,17 +194,19 @@ export class Membership {
       request: (peer, name, timeoutMs) => transport.request(peer, name, new Uint8Array(0), timeoutMs),
       isUp,
     });
+  }
+
+  private createDuties(view: StateView): ValidatorDuties {
+    const { options } = this;
+    const { home, signer, hasher, executor, clock, isCaughtUp, submit, log } = options;
     const { chainId } = executor;
-    const { clock, isCaughtUp, submit, log } = options;
-    this.slowCheckTimer = setTimeout(() => log(STILL_WAITING), SLOW_CHECK_MS);
-    const cancelWarning = () => clearTimeout(this.slowCheckTimer);
-    void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
     const recoveryKey =
       home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
     const newestSecret = home.secrets.laterSecrets.at(-1);
     const secretDigest = newestSecret && laterSecretDigest(signing, newestSecret);
-    this.duties = new ValidatorDuties({
+
+    return new ValidatorDuties({
       ...signing,
       ledger: executor.ledger,
       recoveryKey,

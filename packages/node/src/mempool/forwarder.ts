@@ -183,15 +183,16 @@ export class Forwarder {
     const connected = this.options.validators();
     const f = this.options.f();
     if (connected.length === 0) return [];
-    const start = this.turn++ % connected.length;
-    const validators = [...connected.slice(start), ...connected.slice(0, start)];
-    validators.sort((a, b) => Number(this.isFull(a)) - Number(this.isFull(b)));
+
+    const validators = this.nextInTurn(connected);
     const needed = Math.min(f + 1, validators.length);
     const tallies = transactions.map((bytes): Tally => ({ bytes, results: [], agreed: undefined }));
     const decided = Promise.withResolvers<void>();
+
     const ask = async (count: number): Promise<void> => {
       const open = tallies.filter((it) => it.agreed === undefined);
       if (open.length === 0) return;
+
       const body = encode(
         bundle,
         open.map((it) => it.bytes),
@@ -204,14 +205,25 @@ export class Forwarder {
       });
       await Promise.all(requests);
     };
+
     const first = ask(needed);
     const overdue = Promise.withResolvers<void>();
     const timer = setTimeout(overdue.resolve, WIDEN_AFTER_MS);
     await Promise.race([first, overdue.promise]);
     clearTimeout(timer);
+
     // Even if f is 0, a validator may be restarting.
     await Promise.race([decided.promise, Promise.all([first, ask(Math.max(1, f))])]);
     return tallies.map((it) => it.agreed);
+  }
+
+  /** Starts with another validator at each call, and puts the full ones last. */
+  private nextInTurn(connected: readonly PeerKey[]): PeerKey[] {
+    const start = this.turn % connected.length;
+    this.turn += 1;
+
+    const validators = [...connected.slice(start), ...connected.slice(0, start)];
+    return validators.sort((a, b) => Number(this.isFull(a)) - Number(this.isFull(b)));
   }
 }
 

@@ -212,6 +212,7 @@ export class Handshaker {
     const { signer } = this.host;
     const consensus = new FrameStream(stream);
     const remoteHello = await this.readFirstFrame(consensus);
+
     const id = connection.remotePeer.toString();
     const result = signer.verifyHello(remoteHello, id, (key) => this.host.isAllowed(key));
     if (isRejection(result) && result.code === "UNKNOWN_KEY") return this.onUnknownKey(connection, consensus);
@@ -220,6 +221,7 @@ export class Handshaker {
     if (result.kind === "rejected" || connection.direction === "outbound" || this.inbound.has(connection)) {
       return this.reject(connection, consensus, "HELLO_MALFORMED");
     }
+
     const { hello } = result;
     const wireVersion = highestCommonVersion(signer.versions, hello.versions);
     if (wireVersion === undefined) {
@@ -227,8 +229,10 @@ export class Handshaker {
       consensus.write(signer.createHello(id));
       return this.onWrongVersion(connection, hello);
     }
+
     const peer = this.host.peerOf(hello.key);
     if (!this.mayConnect(peer, hello)) return this.reject(connection, consensus, "DUPLICATE");
+
     if (peer.outboundHandshake !== undefined) {
       abortConnection(peer.outboundHandshake, "superseded by another connection");
     }
@@ -237,6 +241,7 @@ export class Handshaker {
       abortConnection(peer.inboundHandshake, "superseded by a newer connection");
     }
     peer.inboundHandshake = connection;
+
     const localHello = signer.createHello(id);
     this.inbound.set(connection, { peer, hello, wireVersion, remoteHello, localHello, consensus });
     consensus.write(localHello);

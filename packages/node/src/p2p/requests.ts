@@ -44,6 +44,7 @@ export class Requests {
       throw new NodeError("REQUEST_FAILED", { at });
     }
     if (link.requestsOut >= requestsMax) throw new NodeError("REQUEST_BUSY", { at });
+
     link.requestsOut += 1;
     const signal = AbortSignal.timeout(timeoutMs);
     let stream: FrameStream | undefined;
@@ -55,10 +56,12 @@ export class Requests {
       stream.write(concatBytes(Uint8Array.of(0), request));
       const response = await stream.next(1 + responseBytesMax, signal);
       await stream.close(signal);
+
       if (response[0] === RESPONSE_STATUS.ok) return link.wire.upgrade(`response:${name}`, response.slice(1));
       throw new NodeError(response[0] === RESPONSE_STATUS.busy ? "REQUEST_BUSY" : "REQUEST_FAILED", { at });
     } catch (cause) {
       if (cause instanceof NodeError) throw cause;
+
       const error = new NodeError(signal.aborted ? "REQUEST_TIMED_OUT" : "REQUEST_FAILED", { at, cause });
       stream?.abort(error);
       throw error;

@@ -190,21 +190,31 @@ export interface RunSignerOptions {
 export async function runSigner(options: RunSignerOptions): Promise<void> {
   const { home, isNew, chainId, socket, tcp, log } = options;
   const signer = await openSigner(join(home, "validator_key.json"), options.passphrase);
+
   const stopping = new AbortController();
   const stopped = once(stopping.signal, "abort");
   options.onSignal(() => stopping.abort());
+
   const statePath = join(home, "signed");
   const ownSocket = resolve(home, "signer.sock");
   const isOwnSocketShared = socket !== undefined && resolve(socket) === ownSocket;
-  let [service, tls, state]: [SignerService?, TlsListener?, SigningState?] = [];
-  const onNode = (node: Socket): void => void (service === undefined ? node.destroy() : service.accept(node));
+
+  let service: SignerService | undefined;
+  let tls: TlsListener | undefined;
+  let state: SigningState | undefined;
+  const onNode = (node: Socket): void => {
+    if (service === undefined) node.destroy();
+    else service.accept(node);
+  };
   const own = createServer(onNode);
   const shared = createServer(onNode);
   const remote = createServer({ noDelay: true }, (it) => tls?.accept(it));
+
   try {
     // This socket is also the lock that stops a second signer from using the same signing state.
     await listenOnSocket(own, ownSocket, isOwnSocketShared ? 0o660 : 0o600);
     if (socket !== undefined && !isOwnSocketShared) await listenOnSocket(shared, socket, 0o660);
+
     const fields = { key: bytesToHex(signer.publicKey), at: socket ?? ownSocket };
     if (tcp !== undefined) {
       const { host, port, allowed } = tcp;
@@ -214,15 +224,18 @@ export async function runSigner(options: RunSignerOptions): Promise<void> {
       tls = new TlsListener({ ownKey: await readConnectionKey(home), allowed, log, isServing, onNode });
       await listen(remote, at, { host, port });
     }
+
     for (let isFirst = true; !stopping.signal.aborted; isFirst = false) {
       state = await SigningState.open(statePath, isNew && isFirst);
       if (chainId !== undefined) state.restrictTo(chainId);
       const { promise: failed, resolve: onFailure } = Promise.withResolvers<unknown>();
       service = new SignerService({ signer, state, log, onFailure });
       log.info("signing", fields);
+
       const cause = await Promise.race([failed, stopped]);
       if (stopping.signal.aborted) return;
       if (!isOutOfSpace(cause)) throw new NodeError("SIGNING_STATE_IO", { at: statePath, cause });
+
       // N-558: The state in memory is ahead of the file, so it is read again after the pause.
       service.close();
       service = undefined;
@@ -235,6 +248,7 @@ export async function runSigner(options: RunSignerOptions): Promise<void> {
     tls?.close();
     remote.close();
     shared.close();
+
     // A failed write has already been reported. The lock is released after the last write.
     await state?.close().catch(() => undefined);
     own.close();

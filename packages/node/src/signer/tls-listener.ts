@@ -41,11 +41,13 @@ export class TlsListener {
       connection.destroy();
       return;
     }
+
     const address = connection.remoteAddress ?? "";
     const { secureContext } = this;
     // No certificate authority is involved. `authenticate` compares the key instead.
     const tls = { isServer: true, secureContext, requestCert: true, rejectUnauthorized: false };
     const socket = new TLSSocket(connection, tls);
+
     const deadline = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
     const forget = (): void => {
       clearTimeout(deadline);
@@ -58,6 +60,7 @@ export class TlsListener {
       forget();
       this.options.onNode(socket);
     });
+
     this.handshakes.set(socket, address);
     if (this.handshakes.size > HANDSHAKES_MAX) this.evict();
   }

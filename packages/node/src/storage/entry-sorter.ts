@@ -44,14 +44,17 @@ function dataViewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
 
 /** Joins packed entries into groups, each of which ends as soon as it has this many bytes. */
 function* groupsOf(entries: Iterable<Pick<Cursor, "entries" | "at">>, bytes: number): Generator<Uint8Array> {
-  let [group, size]: [Uint8Array[], number] = [[], 0];
+  let group: Uint8Array[] = [];
+  let size = 0;
   for (const { entries: view, at } of entries) {
     const length = packedEnd(view, at) - at;
     group.push(new Uint8Array(view.buffer, view.byteOffset + at, length));
     size += length;
     if (size < bytes) continue;
+
     yield Buffer.concat(group);
-    [group, size] = [[], 0];
+    group = [];
+    size = 0;
   }
   if (size > 0) yield Buffer.concat(group);
 }

@@ -207,11 +207,13 @@ export async function startAdminServer(
     const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));
     workers.set(worker, to);
+
     const spaceCheck = setInterval(() => {
       if (isNearlyFull(to, thresholdsOf(config).reserve.bytes)) {
         rpc.abort(new NodeError("DESTINATION_NO_SPACE", { at: to }));
       }
     }, SPACE_CHECK_MS);
+
     try {
       return await rpc.call(method, [paths.home, to]);
     } catch (error) {
@@ -252,33 +254,41 @@ export async function startAdminServer(
   }
 
   async function handle(request: AdminRequest, progress: ProgressListener): Promise<unknown> {
-    if (request.kind === "reload") return await reloader.reload();
-    if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
-    if (request.kind === "report") return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
-    if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke") {
-      return await manageApiKeys(request);
-    }
     if (isFileAdminRequest(request)) return await api.manageFiles(request);
-    if (request.kind === "addresses" || request.kind === "allowReplacement") {
-      return executeMemberRequest(node, request);
+
+    switch (request.kind) {
+      case "reload":
+        return await reloader.reload();
+      case "overview":
+        return toJson(overviewResponse, await api.overview());
+      case "report":
+        return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
+      case "apiKeyIssue":
+      case "apiKeyList":
+      case "apiKeyRevoke":
+        return await manageApiKeys(request);
+      case "addresses":
+      case "allowReplacement":
+        return executeMemberRequest(node, request);
+      case "backup":
+      case "snapshot":
+        return await copyData(request.kind, request.to, progress);
+      case "reindex":
+        return await reindex();
+      case "status":
+        return { ok: true, ...statusOf(node, host), reloadFailure: reloader.failure };
+      case "dump":
+        return createDump(paths, executor.reader, {
+          status: statusOf(node, host),
+          metrics: await host.renderMetrics(node),
+          lines: log.lines,
+        });
+      default: {
+        const result = admin.execute(request);
+        api.statusChanged();
+        return result;
+      }
     }
-    if (request.kind === "backup" || request.kind === "snapshot") {
-      return await copyData(request.kind, request.to, progress);
-    }
-    if (request.kind === "reindex") return await reindex();
-    if (request.kind === "status") {
-      return { ok: true, ...statusOf(node, host), reloadFailure: reloader.failure };
-    }
-    if (request.kind !== "dump") {
-      const result = admin.execute(request);
-      api.statusChanged();
-      return result;
-    }
-    return createDump(paths, executor.reader, {
-      status: statusOf(node, host),
-      metrics: await host.renderMetrics(node),
-      lines: log.lines,
-    });
   }
 
   const serveSlowly: MaintenanceHost["serveState"] = async (request) => {

@@ -60,36 +60,45 @@ export async function stageBackup(home: string, to: string): Promise<StagedBacku
   const tempPath = tempPathOf(to);
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
+
   const copy = homePaths(tempPath);
   const { chain } = readHomeGenesis(paths);
   createWorkDirectory(tempPath, to);
   try {
     createDirectory(copy.data);
-    const messageBytes = statSync(paths.messages, { throwIfNoEntry: false })?.size ?? 0;
-    const linkedBytes = LOG_NAMES.reduce((sum, it) => sum + directorySize(join(paths.chain, it)), 0);
-    // The tree is not copied, but the check of the copy builds a temporary one.
-    requireSpace(paths.data, directorySize(paths.chain) - linkedBytes + messageBytes);
+    requireSpace(paths.data, spaceForCopy(paths));
     checkAllFiles(paths.chain);
+
     for (const { path } of activationSnapshots(paths)) {
       createDirectory(copy.snapshots);
       linkOrCopy(path, join(copy.snapshots, basename(path)));
     }
     linkClosedSegments(paths.chain, copy.chain);
+
     // The WAL is read first, so that the chain copy has the state of the checkpoint at which the WAL starts.
     const records = await readWalRecords(paths.wal, chain);
     await copyChain(paths.chain, copy.chain);
     const height = await verifiedHeight(copy.chain, chain);
     const { checkpoint } = startingPoint({ records, stateHeight: height });
     await createCheckpointWal(copy.wal, chain, checkpoint);
+
     // N-189: The stored files, but not a bucket or partial files.
     await storeOf(paths).linkTo(storeOf(copy));
     if (existsSync(paths.messages)) copyMessages(paths.messages, copy.messages);
+
     renameSync(tempPath, to);
     return { height };
   } catch (error) {
     rmSync(tempPath, { recursive: true, force: true });
     throw error;
   }
+}
+
+function spaceForCopy(paths: HomePaths): number {
+  const messageBytes = statSync(paths.messages, { throwIfNoEntry: false })?.size ?? 0;
+  const linkedBytes = LOG_NAMES.reduce((sum, it) => sum + directorySize(join(paths.chain, it)), 0);
+  // The tree is not copied, but the check of the copy builds a temporary one.
+  return directorySize(paths.chain) - linkedBytes + messageBytes;
 }
 
 function storeOf({ files }: HomePaths): DirectoryStore {

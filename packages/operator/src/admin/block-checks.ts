@@ -188,22 +188,27 @@ export class BlockChecker {
     const { validators, nextValidators, stateRoot } = outcome;
     const { source, start } = this.stored;
     this.signers ??= validators;
+
     const finality = readRecord(source, tables.finalities, height);
     if (finality === undefined) return undefined;
     this.certificates++;
+
     const mismatch =
       compareDigests("the certified cut", digest, finality.digest) ??
       compareDigests("the certified block", hash, finality.blockHash) ??
       compareDigests("the certified state", stateRoot, finality.stateRoot);
     if (mismatch !== undefined) return mismatch;
+
     if (!equalKeyLists(validators, this.signers)) {
       return "the previous validator set did not certify the change to this one";
     }
     if (finality.nextValidatorsHash !== undefined) this.signers = nextValidators ?? validators;
+
     const committeeOf = () => new Committee(finality.epoch, validators);
     const verifier = new MessageVerifier(start.chain, committeeOf, nativeVerifier);
     const result = verifier.verify({ kind: "finality", finality });
     if (isRejection(result)) return `the certificate is not signed by the validator set: ${result}`;
+
     this.certifiedTo = height;
     return undefined;
   }

@@ -122,8 +122,10 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   const start = readHomeGenesis(paths);
+
   installImport(paths.chain);
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
+
   const source = await LevelStore.open({ path: paths.chain });
   try {
     const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
@@ -136,6 +138,7 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
     await source.close();
     throw error;
   }
+
   const blocks = new BlockHistory(nodeLedger, source);
   const close = (): Promise<void> => {
     blocks.close();

@@ -191,23 +191,30 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
     const differences = `heights ${a.first} to ${a.height} versus ${b.first} to ${b.height}`;
     throw new NodeError("DIFF_NO_OVERLAP", { at: "debug diff", detail: differences });
   }
+
   let first: NodesDiff["first"];
   for (let at = compared.from; at <= compared.to && first === undefined; at = Height.of(at + 1)) {
     const differences = differencesAt(a.at(at), b.at(at));
     if (differences.length > 0) first = { height: at, differences };
     reportProgress("Comparing blocks", at, compared.to);
   }
+
   if (a.chain === undefined || b.chain === undefined || a.height !== b.height) {
     return { compared, first, entries: undefined, entryCount: 0 };
   }
+  return { compared, first, ...compareEntries(a.chain, b.chain) };
+}
+
+/** Counts the state entries that differ, and lists the first of them. */
+function compareEntries(a: StoppedChain, b: StoppedChain): Pick<NodesDiff, "entries" | "entryCount"> {
   const entries: EntryDifference[] = [];
   let entryCount = 0;
-  for (const { key, value } of diffStates(a.chain.source, b.chain.source)) {
+  for (const { key, value } of diffStates(a.source, b.source)) {
     const keyspace = catalog.keyspaces.find((it) => it.number === numberOfKey(key))?.name;
     if (keyspace === undefined) continue;
     entryCount++;
     if (entries.length === ENTRIES_SHOWN) continue;
-    const before = a.chain.source.get(key);
+    const before = a.source.get(key);
     entries.push({
       keyspace,
       key: bytesToHex(key),
@@ -215,7 +222,7 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
       b: value && bytesToHex(value),
     });
   }
-  return { compared, first, entries, entryCount };
+  return { entries, entryCount };
 }
 
 function differencesAt(a: DumpedHeight | undefined, b: DumpedHeight | undefined): readonly string[] {

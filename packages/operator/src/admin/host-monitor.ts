@@ -52,25 +52,30 @@ export class HostMonitor {
       log,
       now: Date.now,
     });
+
     metrics.sampledGauge("disk_paused", "1 while the node waits for disk space", () => Number(this.isPaused));
     metrics.sampledCounter("service_restarts_total", "Restarts of a service thread after a failure", () =>
       SERVICE_NAMES.map((it) => [it, this.restarts[it]?.count ?? 0] as const),
     );
+
     this.diskGauge("size_bytes", "Size of the file system", (it) => it.sizeBytes);
     this.diskGauge("free_bytes", "Free space of the file system", (it) => it.freeBytes);
     this.diskGauge("min_free_bytes", "Free space below which the node pauses", (it) => it.minFreeBytes);
     this.diskGauge("free_inodes", "Free inodes of the file system", (it) => it.freeInodes);
     this.diskGauge("days_until_full", "Estimate from the last day's growth", (it) => it.daysUntilFull);
+
     metrics.sampledGauge(
       "last_backup_timestamp_seconds",
       "Unix time of the latest backup, or 0",
       () => (readLastBackup(paths.home)?.time ?? 0) / MS_PER_SECOND,
     );
+
     const expiry = metrics.gauge("certificate_expiry_timestamp_seconds", "Unix time of expiry", ["listener"]);
     metrics.beforeScrape(() => {
       const { tls } = loaded.home;
       if (tls !== undefined) expiry.set({ listener: "api" }, validityOf(tls.cert).to / MS_PER_SECOND);
     });
+
     metrics.sampledGauge("config_reload_failed", "1 if the latest reload failed", () =>
       Number(loaded.failure !== undefined),
     );

@@ -37,6 +37,7 @@ export async function migrateData(path: string, options: MigrateOptions = {}): P
   // N-47: the earlier release may have completed a state sync just before it stopped.
   installImport(path);
   if (!existsSync(path)) return true;
+
   const db = await openLevel({ path, cacheBytes: CACHE_BYTES, acceptsAnyFormat: true });
   try {
     const found = readMarker(db);
@@ -47,6 +48,7 @@ export async function migrateData(path: string, options: MigrateOptions = {}): P
       report("checking the database before its migration");
       checkAllFiles(path);
     }
+
     for (let marker = found; marker.format < target || marker.cursor !== undefined;) {
       if (shouldStop()) return false;
       marker = await runMigration(db, marker, { migrations, report, shouldStop });
@@ -69,20 +71,24 @@ async function runMigration(
   const name = `the migration to disk format ${format} (${migration.description})`;
   const reader = new LevelReader(db, db.location);
   const reportSometimes = throttled(report);
+
   report(`${isResumed ? "resuming" : "starting"} ${name}`);
   try {
     let cursor: Uint8Array | undefined = from.cursor ?? new Uint8Array();
     // A step may change files, so earlier releases must be locked out before the first one.
     if (!isResumed) await commit(db, [], { format, cursor });
+
     for (let steps = 1, written = 0; cursor !== undefined && !shouldStop(); steps++) {
       const next = await migration.step(reader, cursor);
       const hasMoved = next.cursor === undefined || !equalBytes(next.cursor, cursor);
       assert(hasMoved || next.writes.length > 0, "a step must write, or move its cursor");
+
       cursor = next.cursor;
       await commit(db, next.writes, { format, cursor });
       written += next.writes.length;
       reportSometimes(`running ${name}: ${steps} steps, ${written} entries written`);
     }
+
     report(`${cursor === undefined ? "completed" : "interrupted"} ${name}`);
     return { format, cursor };
   } catch (cause) {

@@ -77,6 +77,7 @@ export type NodeReport = ValueOf<typeof nodeReport>;
 /** N-531: waits for the peers' dial-backs, which take several seconds if they fail. */
 export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap[]): Promise<NodeReport> {
   const { home, executor, clock, clocks, protocol, transport, peerManager, signerFailure } = node;
+
   const { currentMembers } = node.membership;
   const isMember = (key: PeerKey) => Number(currentMembers.some((it) => equalBytes(it, key)));
   const peers = transport.peers.map((it) => it.key).toSorted((a, b) => isMember(b) - isMember(a));
@@ -84,6 +85,7 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
     .slice(0, DIAL_BACK_PEERS_MAX)
     .map(async (key) => ({ key, result: await requestDialBack(transport, key) }));
   const [dialBacks, unfinal] = await Promise.all([Promise.all(dialling), unfinalResultsOf(node)]);
+
   const uid = process.getuid?.();
   const gid = process.getgid?.();
   return {

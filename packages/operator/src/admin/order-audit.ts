@@ -126,21 +126,14 @@ async function auditRange(
   if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest)) {
     throw new NodeError("GENESIS_MISMATCH", { at: path });
   }
-  const latest = await reader.latestArchived();
-  if (latest === undefined || reader.archived(Height.of(1)) === undefined) {
-    throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path });
-  }
-  const last = options.to ?? latest;
-  if (last > latest || from > last) {
-    throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path, detail: `heights 1 to ${latest} are archived` });
-  }
-  // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
-  const certified = reader.archived(last)?.finality?.height ?? last;
-  const to = Height.of(Math.min(Math.max(certified, last), latest));
+
+  const to = await lastHeightToAudit(reader, options);
+
   const audit = new OrderAudit(start, reader, options.rules ?? RULES);
   let mismatches = 0;
   let transactions = 0;
   let computed = Height.of(0);
+
   for (let height = Height.of(1); height <= to; height = Height.of(height + 1)) {
     const { ordered, mismatches: found } = audit.audit(height);
     if (height >= from || ordered === undefined) {
@@ -152,10 +145,38 @@ async function auditRange(
     computed = height;
     reportProgress("Ordering blocks", height, to);
   }
+
   return { from, to, computed, transactions, mismatches, missingBodies: audit.missingBodies };
 }
 
+/** Throws unless the requested heights are archived. */
+async function lastHeightToAudit(reader: ChainReader, options: AuditOptions): Promise<Height> {
+  const { path, from } = options;
+  const latest = await reader.latestArchived();
+  if (latest === undefined || reader.archived(Height.of(1)) === undefined) {
+    throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path });
+  }
+
+  const last = options.to ?? latest;
+  if (last > latest || from > last) {
+    throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path, detail: `heights 1 to ${latest} are archived` });
+  }
+
+  // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
+  const certified = reader.archived(last)?.finality?.height ?? last;
+  return Height.of(Math.min(Math.max(certified, last), latest));
+}
+
 type TransactionRecord = ReturnType<TransactionTable["use"]>;
+
+const COMPARED_FIELDS = [
+  "epoch",
+  "digest",
+  "horizon",
+  "timersUntil",
+  "parentBlockHash",
+  "blockHash",
+] as const;
 
 interface StoredHeight {
   readonly archived: ArchivedHeight;
@@ -218,24 +239,29 @@ class OrderAudit {
   private compute(height: Height): number | undefined {
     const stored = this.load(height);
     if (stored === undefined) return undefined;
+
     const { cut } = stored.archived;
     const { epoch } = this.roster.committee;
     const digest = cutDigest(this.start.chain, epoch, cut);
     if (cut.height !== height || !equalBytes(cut.parent, this.last.digest)) {
       return this.report("the cut does not extend the previous cut");
     }
+
     const { paths, errors } = this.paths.follow(this.roster.lanesAt(height), stored.archived);
     this.checkSignatures(stored);
     for (const error of errors) this.report(error);
     if (errors.length > 0) return undefined;
+
     const point = this.extend(cut, paths);
     if (isRejection(point)) return this.report(`the cut does not define an order: ${point}`);
     if (point.horizon !== cut.horizon) {
       return this.report(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
     }
+
     if (cut.recovery !== undefined) this.roster.endEpochAt(height);
     this.compare(stored, point, digest);
     this.checkFinality(stored, digest);
+
     this.engine.settle(point);
     this.paths.advance(paths);
     this.table.takeForgotten();
@@ -272,6 +298,7 @@ class OrderAudit {
       });
       return { ...lane, batches: sighted };
     });
+
     const { f } = this.roster.committee;
     const advance = {
       height,
@@ -280,12 +307,14 @@ class OrderAudit {
       lanes,
       recoveryHorizon: recovery && horizon,
     };
+
     const parent = this.engine.settled;
     let extension = this.engine.extend(parent, advance);
     while (!isRejection(extension) && "missing" in extension) {
       for (const record of extension.missing) this.loadBody(record);
       extension = this.engine.extend(parent, advance);
     }
+
     // The engine holds its own references to the records that it keeps.
     for (const record of used) this.table.release(record);
     return extension;
@@ -305,7 +334,6 @@ class OrderAudit {
   }
 
   private compare({ block }: StoredHeight, point: OrderPoint, digest: Digest): void {
-    const { transactions } = block;
     const { epoch } = this.roster.committee;
     const hash = blockHash(this.start.chain, epoch, digest, this.last.blockHash, point.transactions);
     const { horizon, timersUntil } = point;
@@ -317,21 +345,20 @@ class OrderAudit {
       parentBlockHash: this.last.blockHash,
       blockHash: hash,
     };
-    for (const name of [
-      "epoch",
-      "digest",
-      "horizon",
-      "timersUntil",
-      "parentBlockHash",
-      "blockHash",
-    ] as const) {
+
+    for (const name of COMPARED_FIELDS) {
       this.compareField(name, block[name], expected[name]);
     }
+    this.compareTransactions(block, point);
+  }
+
+  private compareTransactions({ transactions }: BlockRecord, point: OrderPoint): void {
     if (transactions.length !== point.transactions.length) {
       this.report(
         `${transactions.length} transactions are stored, but the lanes give ${point.transactions.length}`,
       );
     }
+
     for (const [i, stored] of transactions.entries()) {
       const computed = point.transactions[i];
       if (computed === undefined || !this.compareField(`transaction ${i}`, stored.txid, computed.txid)) {

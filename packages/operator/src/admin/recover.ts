@@ -5,7 +5,13 @@ import { isHsmKeyFile, readPublicKey } from "@touchmark/client/native";
 import type { Chain, Checkpoint } from "@touchmark/consensus";
 import { bytesToHex } from "@touchmark/core";
 import { readConfig } from "@touchmark/node/config/config";
-import { generateKeyFile, homePaths, protectEncryptionKeys, toHomeError } from "@touchmark/node/config/home";
+import {
+  generateKeyFile,
+  type HomePaths,
+  homePaths,
+  protectEncryptionKeys,
+  toHomeError,
+} from "@touchmark/node/config/home";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
@@ -72,16 +78,9 @@ export async function recoverHome(home: string, passphrase: string | undefined):
   if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
   const paths = homePaths(home);
   const { chain } = readHomeGenesis(paths);
-  if (usesRemoteSigner(readConfig({ path: paths.config, flags: {}, env: {} }))) {
-    const detail = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
-    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail });
-  }
-  if (await isHsmKeyFile(paths.validatorKey)) {
-    const detail =
-      "the key is in an HSM; run `touchmark node hsm generate`, then init for a new home with that key";
-    throw new NodeError("CONFIG_INVALID", { at: paths.validatorKey, detail });
-  }
+  await requireLocalKey(paths);
   await requireUnlocked(paths.chain);
+
   const newKeyPath = join(home, "config", "validator_key.new.json");
   const newWal = `${paths.wal}.new`;
   try {
@@ -90,12 +89,14 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     rmSync(newKeyPath, { force: true });
     await generateKeyFile(newKeyPath, passphrase);
     const key = bytesToHex(await readPublicKey(newKeyPath));
+
     // N-47: If state sync completed just before the node stopped, move its database into place.
     installImport(paths.chain);
     // Also search `newWal`, because an interrupted earlier recovery may have deleted the old WAL.
     const { checkpoint, isStranded } = await salvage(paths.chain, chain, [paths.wal, newWal]);
     rmSync(newWal, { recursive: true, force: true });
     if (checkpoint !== undefined) await createCheckpointWal(newWal, chain, checkpoint);
+
     // Delete the WAL first and the has-signed marker file (N-12) last. In between, the marker stops the node
     // from starting with the old key.
     rmSync(paths.wal, { recursive: true, force: true });
@@ -103,11 +104,25 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${previousKey.slice(0, 16)}.json`));
     renameSync(newKeyPath, paths.validatorKey);
     syncDirectoryOf(paths.validatorKey);
+
     // Install the WAL only after the new key. The old key must never start with a WAL that lacks its votes.
     if (checkpoint !== undefined) renameSync(newWal, paths.wal);
     rmSync(paths.signed, { force: true });
     return { home, chainId: chain.chainId, key, previousKey };
   } catch (error) {
     throw toHomeError(error, home);
+  }
+}
+
+/** A key in a remote signer or in an HSM cannot be replaced here. */
+async function requireLocalKey(paths: HomePaths): Promise<void> {
+  if (usesRemoteSigner(readConfig({ path: paths.config, flags: {}, env: {} }))) {
+    const detail = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
+    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail });
+  }
+  if (await isHsmKeyFile(paths.validatorKey)) {
+    const detail =
+      "the key is in an HSM; run `touchmark node hsm generate`, then init for a new home with that key";
+    throw new NodeError("CONFIG_INVALID", { at: paths.validatorKey, detail });
   }
 }

@@ -145,6 +145,7 @@ export async function startReplay(
   const directory = `${source.path}.replay`;
   const first = firstStoredHeight(source);
   const snapshot = givenSnapshot ?? defaultBase(paths, start);
+
   if (snapshot !== undefined) {
     const file = SnapshotFile.open(start, snapshot);
     try {
@@ -156,6 +157,7 @@ export async function startReplay(
       file.close();
     }
   }
+
   if (first === 1) return await Replay.start(start, directory, undefined);
   throw new NodeError("REPLAY_BASE_MISSING", {
     at: source.path,

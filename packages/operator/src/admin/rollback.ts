@@ -146,6 +146,7 @@ async function replayInto(
     throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
   }
   await checkTarget(chain, to, snapshot);
+
   await copyChecked(source, directory);
   const replay = await startReplay(chain, snapshot, to);
   try {
@@ -155,6 +156,7 @@ async function replayInto(
       replayNextBlock(chain, replay);
       reportProgress("Executing blocks", replay.height - base, to - base);
     }
+
     await writeInBatches(directory, diffStates(source, replay.store));
     await writeInBatches(directory, resultDeletions(chain, to, from));
     syncTree(directory);

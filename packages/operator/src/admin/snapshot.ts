@@ -93,6 +93,7 @@ export async function exportSnapshot(
 ): Promise<ExportedSnapshot> {
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   prepareDestination(to);
+
   const paths = homePaths(home);
   const start = readHomeGenesis(paths);
   const { chain } = start;
@@ -100,6 +101,7 @@ export async function exportSnapshot(
   try {
     const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
     if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
+
     const { height, stateRoot } = checkpoint.finality;
     const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
       const response = await serve(request);
@@ -115,6 +117,7 @@ export async function exportSnapshot(
       chunk: (at: Uint8Array) => fetchChunk({ kind: "chunk", height, at }),
       list: (of: Height) => fetchChunk({ kind: "lists", height, of: [of] }),
     };
+
     const changes = (await setChangesOf(reader, to)).filter(({ finality }) => finality.height < height);
     await writeSnapshotFile(start, to, { checkpoint, changes, state });
     return { snapshot: to, chainId: chain.chainId, height };
@@ -301,17 +304,20 @@ export async function writeSnapshotFile(
   const { finality, manifest, chunks } = checkpoint;
   const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
   verifyHeader(start, header, to);
+
   const tempPath = `${to}.new`;
   const file = createDestination(tempPath, to);
   const writeEntry = (bytes: Uint8Array): void => {
     // Unlike `writeSync`, this fails if a full disk takes only a part.
     for (const it of [u32ToBytes(bytes.length), bytes]) writeFileSync(file, it);
   };
+
   try {
     for (const bytes of [FORMAT, encode(fileHeader, header), ...chunks.map((it) => it.bytes)]) {
       writeEntry(bytes);
     }
     await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
+
     fsyncSync(file);
     renameSync(tempPath, to);
   } finally {

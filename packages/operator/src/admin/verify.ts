@@ -124,6 +124,7 @@ class ChainVerifier {
     const { chain, to, base, replay, checker, senders } = this;
     const first = firstStoredHeight(chain.source);
     const startedAt = performance.now();
+
     let height = Height.of(first - 1);
     let detail = height === base.height ? this.checkBase() : undefined;
     let transactions = 0;
@@ -136,9 +137,11 @@ class ChainVerifier {
         : checker.checkUnexecuted(stored, height === base.height);
       if (height === base.height) detail ??= this.checkBase();
       if (detail === undefined) await senders?.add(height, stored.bodies);
+
       transactions += stored.bodies.length;
       reportProgress(isExecuted ? "Executing blocks" : "Checking blocks", height - first + 1, to - first + 1);
     }
+
     await senders?.drain();
     return {
       from: replay && base.height,

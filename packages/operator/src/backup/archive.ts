@@ -170,6 +170,7 @@ async function decrypt(
   const decrypter = new (await loadAge()).Decrypter();
   let asked: Promise<string> | undefined;
   let isOpenedByNone = false;
+
   for (const key of identities) decrypter.addIdentity(identityToText(key));
   decrypter.addIdentity(
     passphraseIdentity(() => {
@@ -184,12 +185,14 @@ async function decrypt(
       return null;
     },
   });
+
   try {
     return await decrypter.decrypt(ciphertext.pipeThrough(ageHeaderLimit()));
   } catch (cause) {
     // Rethrows the caller's own error if it has no passphrase.
     await asked;
     if (!isOpenedByNone) throw readError(at, "it is not an age file, or its header is damaged", cause);
+
     const wrongKey =
       identities.length === 0 ? "it is encrypted to a recipient" : "it is for another recipient";
     throw new NodeError("BACKUP_KEY_WRONG", {

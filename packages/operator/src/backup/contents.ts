@@ -84,13 +84,14 @@ export interface UnpackOptions {
 /** N-594: Extracts a backup. Any entry that a backup cannot hold, such as a validator key, is an error. */
 export async function unpackBackup(options: UnpackOptions): Promise<Unpacked> {
   const { backup, decryption, directory } = options;
-  const known: readonly string[] = [...CONFIG_FILES, ...Object.values(TLS_FILES)];
+
   const found: { manifest?: Manifest; keys?: readonly EncryptionKeyPair[] } = {};
   const sha256 = await readArchive(backup, decryption, async (name, size, body) => {
     const text = (): Promise<string> => {
       if (size > TEXT_BYTES_MAX) throw invalidBackup(backup, `${name} is too large`);
       return new Response(body).text();
     };
+
     if (found.manifest === undefined) {
       if (name !== MANIFEST) throw invalidBackup(backup, `it does not start with ${MANIFEST}`);
       found.manifest = parseManifest(backup, await text());
@@ -99,13 +100,23 @@ export async function unpackBackup(options: UnpackOptions): Promise<Unpacked> {
       const keys = parseEncryptionKeys(await text());
       if (keys === undefined) throw invalidBackup(backup, `${name} is invalid`);
       found.keys = keys;
-    } else if (!known.includes(name) && !MODULE_FILE.test(name) && !DATA_FILE.test(name)) {
+    } else if (!isBackupFile(name)) {
       throw invalidBackup(backup, `${name} does not belong in a backup`);
-    } else await (options.isWanted(name) ? extract(directory, name, body) : body.cancel());
+    } else if (options.isWanted(name)) {
+      await extract(directory, name, body);
+    } else {
+      await body.cancel();
+    }
   });
+
   const { manifest, keys = [] } = found;
   if (manifest === undefined || !["chain", "wal"].every((it) => existsSync(join(directory, "data", it)))) {
     throw invalidBackup(backup, "it has no chain data");
   }
   return { manifest, encryptionKeys: keys, sha256 };
+}
+
+function isBackupFile(name: string): boolean {
+  const known: readonly string[] = [...CONFIG_FILES, ...Object.values(TLS_FILES)];
+  return known.includes(name) || MODULE_FILE.test(name) || DATA_FILE.test(name);
 }

@@ -131,30 +131,36 @@ export async function createBackup(options: BackupOptions): Promise<BackupResult
   const { home, isExport } = options;
   const paths = homePaths(home);
   const time = new Date();
+
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   const { chainId } = readGenesis(nodeLedger, paths.genesis);
   // A running node supplies its keys unlocked, so nothing else would notice a mistyped passphrase.
   if (!isExport && "passphrase" in options.encryption) {
     await readEncryptionKeys(paths.encryptionKeys, options.passphrase);
   }
+
   const backup = destinationOf(options, chainId, time);
   const staging = stagingPathIn(paths);
   try {
     removeAbandonedCopies(paths);
     const { height, keys } = await stage(home, staging);
+
     const role = existsSync(paths.signed) ? "validator" : "follower";
     const entries = [
       manifestEntry({ chainId, kind: isExport ? "export" : role, height, time: time.toISOString() }),
     ];
-    if (isExport) rmSync(homePaths(staging).messages, { force: true });
-    else {
+    if (isExport) {
+      rmSync(homePaths(staging).messages, { force: true });
+    } else {
       const text =
         keys ?? formatEncryptionKeys(await readEncryptionKeys(paths.encryptionKeys, options.passphrase));
       entries.push({ name: ENCRYPTION_KEYS, text }, ...configEntries(paths));
     }
+
     let bytes = 0;
     for (const it of withProgress("Listing files", withStagedFiles(entries, staging))) bytes += sizeOf(it);
     requireSpace(dirname(backup), bytes + nodeMinimumAt(dirname(backup), paths));
+
     const sha256 = await writeArchive(backup, withStagedFiles(entries, staging), options.encryption, bytes);
     if (!isExport) recordBackup(home, { time: time.getTime(), height, path: backup });
     return { backup, chainId, height, bytes: statSync(backup).size, sha256 };

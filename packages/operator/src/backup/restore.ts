@@ -66,6 +66,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
       }
     },
   });
+
   if (options.sha256 !== undefined && options.sha256 !== sha256) {
     throw invalidBackup(backup, `its SHA-256 is ${sha256}, not ${options.sha256}`);
   }
@@ -73,6 +74,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
   if (genesis.chainId !== manifest.chainId) {
     throw invalidBackup(backup, "its genesis belongs to another chain");
   }
+
   const overrides = readOverrides(from.config);
   const settings = restoredSettings(from, overrides);
   const files = {
@@ -88,6 +90,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
     settings,
   });
   if (encryptionKeys.length > 0) await writeEncryptionKeys(to.encryptionKeys, encryptionKeys, passphrase);
+
   for (const name of readdirSync(dirname(from.config))) {
     const target = join(dirname(to.config), name);
     if (!existsSync(target)) renameSync(join(dirname(from.config), name), target);
@@ -95,11 +98,12 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
   renameSync(from.data, to.data);
   await migrateData(to.chain);
   writeHomeVersion(to.home, await readStateVersion(to.chain));
+
   const missingFiles = [settings["api.tls-cert"], settings["api.tls-key"]].flatMap((it) =>
     it === undefined || existsSync(resolve(to.home, it)) ? [] : [resolve(home, it)],
   );
   const hadSigner = Object.entries(overrides.settings).some(
-    ([name, it]) => name.startsWith("signer.") && it !== "",
+    ([name, value]) => name.startsWith("signer.") && value !== "",
   );
   const { kind, time, height } = manifest;
   return {

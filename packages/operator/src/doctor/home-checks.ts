@@ -56,6 +56,7 @@ function unsafeSettings(settings: Settings, { shell, paths }: Subject): readonly
       warning("SYNC_DISABLED", message, shell.andRestart("Enable it.", shell.set("storage.sync", "true"))),
     );
   }
+
   const isPlain = settings["api.tls-cert"] === "" && settings["api.trusted-proxies"] === "";
   if (isPlain && settings["api.allow-insecure"] && !isLoopback(settings["api.host"])) {
     const message = `The API serves plain HTTP on ${settings["api.host"]}, so anyone on the network path can steal tokens.`;
@@ -64,15 +65,12 @@ function unsafeSettings(settings: Settings, { shell, paths }: Subject): readonly
       warning("API_UNENCRYPTED", message, shell.andRestart(advice, shell.set("api.host", "127.0.0.1"))),
     );
   }
+
   if (!existsSync(paths.data)) {
-    findings.push(
-      critical(
-        "DATA_MISSING",
-        `${paths.data} does not exist.`,
-        fix("Mount its disk. If the disk is lost, see docs/guide/backup-and-recovery.md."),
-      ),
-    );
+    const remedy = fix("Mount its disk. If the disk is lost, see docs/guide/backup-and-recovery.md.");
+    findings.push(critical("DATA_MISSING", `${paths.data} does not exist.`, remedy));
   }
+
   return findings;
 }
 
@@ -172,6 +170,7 @@ export const checkPermissions: Check = (subject) => {
   const { paths, settings, shell } = subject;
   const has = (bits: number) => (path: string) => ((statOf(path)?.mode ?? 0) & bits) !== 0;
   const chmod = (mode: string, path: string) => shell.withAccess(`chmod ${mode} ${shellQuote(path)}`);
+
   const secrets = [
     paths.validatorKey,
     paths.nodeKey,
@@ -183,6 +182,7 @@ export const checkPermissions: Check = (subject) => {
     const message = `Other users have access to ${path}, so the node refuses to start.`;
     return critical("KEY_EXPOSED", message, fix("Restrict it to its owner.", chmod("600", path)));
   });
+
   const [cert, key] = [settings?.["api.tls-cert"], settings?.["api.tls-key"]].map((it) =>
     it ? resolve(paths.home, it) : undefined,
   );
@@ -192,15 +192,13 @@ export const checkPermissions: Check = (subject) => {
     expose("TLS_KEY_EXPOSED", `Every user has access to the TLS key ${key}.`, key);
   }
   if ([paths.home, paths.data].every(has(OTHERS))) {
-    expose(
-      "DATA_EXPOSED",
-      `Every user has access to ${paths.data}, which holds private records.`,
-      paths.data,
-    );
+    const message = `Every user has access to ${paths.data}, which holds private records.`;
+    expose("DATA_EXPOSED", message, paths.data);
   }
   for (const path of [dirname(paths.config), paths.config].filter(has(WRITE))) {
     expose("CONFIG_WRITABLE", `Every user can change ${path}.`, path);
   }
+
   // Elsewhere, a supplementary group may give the node access.
   const tlsFiles = [cert, key].flatMap((it) => (it?.startsWith(`${paths.home}/`) ? it : []));
   return orOk(
@@ -210,9 +208,11 @@ export const checkPermissions: Check = (subject) => {
 };
 
 /** N-533: a new home has as long for its first backup as a backup may be old. */
-export const checkBackup: Check = ({ paths, limits, shell, owner, now }) => {
+export const checkBackup: Check = (subject) => {
+  const { paths, limits, shell, now } = subject;
   const hoursMax = limits["doctor.backup-hours"];
   if (hoursMax === 0) return [skipped("doctor.backup-hours is 0.")];
+
   const last = readLastBackup(paths.home);
   // The node key is written once, when the home is created or restored.
   const ageMs = now - (last?.time ?? statSync(paths.nodeKey).mtimeMs);
@@ -221,20 +221,27 @@ export const checkBackup: Check = ({ paths, limits, shell, owner, now }) => {
       ? `The node has had no backup since it was set up ${roughly(ageMs)} ago.`
       : `The latest backup, at height ${last.height}, is ${roughly(ageMs)} old.`;
   if (ageMs <= hoursMax * HOUR_MS) return [ok(message)];
-  const fallback = shell.isService ? SERVICE_BACKUPS : `${paths.home}-backups`;
-  // N-597: The node writes the record, so root must not create the directory that it names.
-  const earlier = last !== undefined && existsSync(dirname(last.path)) ? dirname(last.path) : fallback;
-  const directory = shellQuote(earlier);
-  const create = shell.withAccess(`install -d -m 700 -o ${owner.uid} ${directory}`);
-  // Only root can read the service's passphrase.
-  const backup = shell.isService
-    ? shell.asRoot(shell.touchmark(`node backup --to ${directory} --passphrase-file ${SERVICE_PASSPHRASE}`))
-    : shell.asOwner(shell.touchmark(`node backup --to ${directory} --passphrase-file passphrase.txt`));
-  const prepare = `${shell.withAccess(`test -d ${directory}`)} || ${create}`;
-  const commands = earlier === fallback ? [prepare, backup] : [backup];
+
+  const commands = backupCommands(subject, last?.path);
   const action = shell.isService
     ? "Back up the node"
     : "With the node's passphrase in passphrase.txt, back it up";
   const advice = `${action}. Repeat this at least every ${countOf(hoursMax, "hour")}, and copy the file to another host.`;
   return [warning(last === undefined ? "BACKUP_MISSING" : "BACKUP_OLD", message, fix(advice, ...commands))];
 };
+
+/** The commands write to the directory of the latest backup, if it still exists. */
+function backupCommands({ paths, shell, owner }: Subject, lastPath: string | undefined): readonly string[] {
+  const fallback = shell.isService ? SERVICE_BACKUPS : `${paths.home}-backups`;
+  // N-597: The node writes the record, so root must not create the directory that it names.
+  const earlier = lastPath !== undefined && existsSync(dirname(lastPath)) ? dirname(lastPath) : fallback;
+  const directory = shellQuote(earlier);
+  const create = shell.withAccess(`install -d -m 700 -o ${owner.uid} ${directory}`);
+
+  // Only root can read the service's passphrase.
+  const backup = shell.isService
+    ? shell.asRoot(shell.touchmark(`node backup --to ${directory} --passphrase-file ${SERVICE_PASSPHRASE}`))
+    : shell.asOwner(shell.touchmark(`node backup --to ${directory} --passphrase-file passphrase.txt`));
+  const prepare = `${shell.withAccess(`test -d ${directory}`)} || ${create}`;
+  return earlier === fallback ? [prepare, backup] : [backup];
+}

@@ -115,6 +115,18 @@ function offsetText(ms: number): string {
   return `${roughly(ms)} ${ms < 0 ? "behind" : "ahead"}`;
 }
 
+/** The offset of each other validator's clock, from its latest ping. */
+function clockSamples(overview: RunningNode["overview"]) {
+  return otherValidators(overview).flatMap((validator) => {
+    const ping = validator.health?.ping;
+    if (ping === undefined) return [];
+
+    // The response may have taken any part of the round trip.
+    const errorMs = Number(ping.roundTrip) / NANOS_PER_MS / 2;
+    return [{ validator, ms: ping.clockOffset / NANOS_PER_MS, errorMs }];
+  });
+}
+
 /** Undefined if no validator has answered a recent ping. */
 function compareClocks(
   { overview, report }: RunningNode,
@@ -124,38 +136,26 @@ function compareClocks(
   if (report.isClockWrong) {
     return [critical("CLOCK_WRONG", overview.status.clockFault ?? "The clock is wrong.", step)];
   }
-  const samples = otherValidators(overview).flatMap((validator) => {
-    const ping = validator.health?.ping;
-    if (ping === undefined) return [];
-    // The response may have taken any part of the round trip.
-    const errorMs = Number(ping.roundTrip) / NANOS_PER_MS / 2;
-    return [{ validator, ms: ping.clockOffset / NANOS_PER_MS, errorMs }];
-  });
+
+  const samples = clockSamples(overview);
   if (samples.length === 0) return undefined;
+
   const limit = limits["doctor.clock-ms"];
   if (Math.abs(report.systemClockOffsetMs) > limit) {
     const message = `The system clock differs from the node's clock by ${roughly(report.systemClockOffsetMs)}. The node ignores steps until it restarts.`;
-    return [
-      warning(
-        "CLOCK_STEPPED",
-        message,
-        shell.andRestart("Make sure that the system clock is correct.", "chronyc tracking"),
-      ),
-    ];
+    const remedy = shell.andRestart("Make sure that the system clock is correct.", "chronyc tracking");
+    return [warning("CLOCK_STEPPED", message, remedy)];
   }
+
   const ahead = samples.filter((it) => it.ms - it.errorMs > limit);
   const behind = samples.filter((it) => it.ms + it.errorMs < -limit);
   const majority = [ahead, behind].find((it) => 2 * it.length > samples.length);
   if (majority !== undefined) {
     const offset = offsetText(-medianOf(majority.map((it) => it.ms)));
-    return [
-      warning(
-        "CLOCK_SKEW",
-        `This node's clock is ${offset}, according to ${countOf(majority.length, "validator")}.`,
-        step,
-      ),
-    ];
+    const message = `This node's clock is ${offset}, according to ${countOf(majority.length, "validator")}.`;
+    return [warning("CLOCK_SKEW", message, step)];
   }
+
   const findings = [...ahead, ...behind].map(({ validator, ms }) =>
     warning(
       "PEER_CLOCK_SKEW",
@@ -170,6 +170,7 @@ export const checkClock: Check = async (subject) => {
   const { node, shell } = subject;
   const tracking = await queryChrony();
   const compared = node && compareClocks(node, subject);
+
   if (tracking?.isSynchronised === false) {
     const sources = fix(
       "Give chrony sources that it can reach.",
@@ -182,11 +183,13 @@ export const checkClock: Check = async (subject) => {
       warning("CLOCK_UNSYNCHRONISED", "chrony has not synchronised the system clock.", sources),
     ];
   }
+
   if (compared !== undefined) return compared;
   if (tracking !== undefined) return [ok("chrony has synchronised the system clock.")];
   if (node !== undefined && otherValidators(node.overview).length === 0) {
     return [skipped("There is no other validator to compare the clock with.")];
   }
+
   const message = "Not checked, because neither a validator nor chrony reports the time.";
   return [
     unknown("CLOCK_UNKNOWN", message, fix("Install and start chrony, or connect the node to a validator.")),

@@ -74,6 +74,7 @@ function dialBackFindings(
   const answers = report.dialBacks.flatMap(({ key, result }) =>
     result === undefined ? [] : [{ key, ...result }],
   );
+
   const dialled = answers.filter((it) => it.addresses.length > 0);
   if (dialled.length === 0) {
     const isAlone = isValidator && otherValidators(overview).length === 0;
@@ -85,15 +86,18 @@ function dialBackFindings(
       unknown("DIAL_BACK_UNANSWERED", message, fix("Run the doctor again when a validator is connected.")),
     ];
   }
+
   const failed = dialled.filter((it) => !it.isReached);
   if (failed.length === 0) {
     return [ok(`${countOf(dialled.length, "peer")} opened a new connection to this node.`)];
   }
+
   const addresses = [...new Set(failed.flatMap((it) => it.addresses))].filter(isAddress);
   const peers = failed.map((it) => labelOfKey(overview, it.key)).join(", ");
   const message = `${failed.length} of ${countOf(dialled.length, "peer")} cannot connect to this node at ${addresses.join(" or ")}: ${peers}.`;
   // One peer may lie, or have a firewall of its own.
-  const finding = isValidator && failed.length > 1 && failed.length === dialled.length ? critical : warning;
+  const isUnreachable = failed.length > 1 && failed.length === dialled.length;
+  const finding = isValidator && isUnreachable ? critical : warning;
   return [finding("PORT_UNREACHABLE", message, reachabilityFix(settings, subject, addresses))];
 }
 

@@ -18,10 +18,12 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
   const validators = overview.validators.filter((it) => it.status !== "SUSPENDED");
   const [next] = validators.flatMap((it) => (it.nextSecret ? [it.nextSecret] : []));
   if (secret === undefined && next === undefined) return [ok("The ledger secret has not been rotated.")];
+
   const genesis = readGenesis(nodeLedger, paths.genesis);
   const chain = { chainId: genesis.chainId, hasher: nativeHasher };
   const held = readSecretFile(paths.secret, genesis).laterSecrets.map((it) => laterSecretDigest(chain, it));
   const lacks = (digest: Digest) => !held.some((it) => equalBytes(it, digest));
+
   const findings: Finding[] = [];
   if (secret !== undefined && lacks(secret.digest)) {
     findings.push(critical("SECRET_OUTDATED", `${paths.secret} lacks the secret in force.`, fix(INSTALL)));
@@ -34,6 +36,7 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
       : "Ask their operators to run `touchmark node secret install` and to restart their nodes. Each node then logs its progress, which can take hours with a large state.";
     findings.push(warning("SECRET_ROTATION_PENDING", message, fix(advice)));
   }
+
   const inForce =
     secret && `The ledger secret ${bytesToHex(secret.digest)} is in force from height ${secret.from}.`;
   return orOk(findings, inForce ?? "");

@@ -99,6 +99,7 @@ async function askStatus(
   const signal = AbortSignal.timeout(1_000 * seconds);
   const { result } = objectOf(await sendAdminRequest(home, { kind: "status" }, signal).catch(() => null));
   const { paused, disks, restarts } = objectOf(result);
+
   const numberOf = (value: Json | undefined) => (typeof value === "number" ? value : undefined);
   const items = (Array.isArray(disks) ? disks : []).map(objectOf).map((it) => ({
     path: `${it["path"]}`,
@@ -109,6 +110,7 @@ async function askStatus(
   }));
   const failed = Object.entries(objectOf(restarts)).map(([service, json]) => {
     const { count, at, cause } = objectOf(json);
+
     return { service, count: Number(count), at: Number(at), cause: `${cause}` };
   });
   return {
@@ -166,16 +168,19 @@ export async function examine(home: string, { flags, env }: Sources): Promise<Su
   const defaults = readConfig({ path: devNull, flags, env: {} });
   const config = tryConfig({ path: paths.config, flags, env });
   const limits = config instanceof NodeError ? defaults : config;
+
   const seconds = limits["doctor.timeout-seconds"];
   const [answer, { disks, paused, restarts }] = await Promise.all([
     askNode(home, seconds),
     askStatus(home, seconds),
   ]);
+
   const node = typeof answer === "string" ? undefined : answer;
   const settings = node === undefined ? config : settingsOf(node.report);
   const owner = node?.report.user ?? unprivilegedOwnerOf(home) ?? statSync(home);
   const shell = new Shell(home, owner, env);
   const absence = typeof answer === "string" ? absenceOf(answer, paths, shell) : undefined;
+
   return {
     paths,
     shell,

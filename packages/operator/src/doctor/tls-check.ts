@@ -52,6 +52,7 @@ function validityProblems(
 export const checkTls = withSettings((settings, subject) => {
   const { paths, shell, node, now } = subject;
   if (settings["api.tls-cert"] === "") return [skipped("The API does not use TLS.")];
+
   const certPath = resolve(paths.home, settings["api.tls-cert"]);
   const keyPath = resolve(paths.home, settings["api.tls-key"]);
   let pem: string;
@@ -68,31 +69,26 @@ export const checkTls = withSettings((settings, subject) => {
     const advice = "Set api.tls-cert to a PEM certificate chain, and api.tls-key to its unencrypted key.";
     return [critical("TLS_INVALID", message, fix(advice, shell.edit(paths.config)))];
   }
+
   const renew = renewal(settings, subject, leaf);
   const findings = [...validityProblems(validity, subject, renew)];
   if (!leaf.checkPrivateKey(key)) {
-    findings.push(
-      critical(
-        "TLS_KEY_MISMATCH",
-        `The node cannot start. ${keyPath} is not the key of the TLS certificate.`,
-        renew,
-      ),
-    );
+    const message = `The node cannot start. ${keyPath} is not the key of the TLS certificate.`;
+    findings.push(critical("TLS_KEY_MISMATCH", message, renew));
   }
+
   const names = namesOf(settings);
+  const isCovered = (name: string) => (isIP(name) === 0 ? leaf.checkHost(name) : leaf.checkIP(name));
   // api.hosts also has the names of the metrics port, which needs no certificate.
-  if (names.length > 0 && !names.some((it) => (isIP(it) === 0 ? leaf.checkHost(it) : leaf.checkIP(it)))) {
+  if (names.length > 0 && !names.some(isCovered)) {
     const message = `The TLS certificate is for ${leaf.subjectAltName ?? leaf.subject}, but clients connect to ${names.join(", ")}.`;
     findings.push(critical("TLS_NAME_MISMATCH", message, renew));
   }
+
   if (findings.length === 0 && node !== undefined && node.report.certificate !== pem) {
-    findings.push(
-      warning(
-        "TLS_NOT_LOADED",
-        `${certPath} has changed, but the node still serves the old certificate.`,
-        shell.andReload(""),
-      ),
-    );
+    const message = `${certPath} has changed, but the node still serves the old certificate.`;
+    findings.push(warning("TLS_NOT_LOADED", message, shell.andReload("")));
   }
+
   return orOk(findings, `The TLS certificate expires in ${roughly(validity.to - now)}.`);
 });

@@ -277,6 +277,7 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
       "on macOS, a power failure can damage the node's database. Run the node on Linux, or pass --unsafe-storage for a test network.",
     );
   }
+
   const passphrase = () => run.requirePassphrase();
   const overrides = { flags: settingsOf(command), env: io.env };
   const previous = previousProgramFor(run.home, io.env);
@@ -286,15 +287,18 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
     const accepted = acceptActiveModules(run.home, (message) => io.err(`${message}\n`));
     run.switchTo({ ...previous, env: { ...previous.env, [ACCEPTED_MODULES]: accepted } });
   }
+
   // Unlocking the keys takes a while, and the files may change after they have been read.
   const created = Promise.withResolvers<Supervisor>();
   io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
   const home = await openHome(nodeLedger, run.home, { ...overrides, passphrase });
   requireOwnTurn(run.home, io.env, home.config["storage.archive"]);
+
   const { "log.level": level, "log.format": format } = home.config;
   const log = new Log({ level, format, write: io.log ?? io.out, now: Date.now });
   const supervisor = new Supervisor(home, overrides, log, options);
   created.resolve(supervisor);
+
   let isSignalled = false;
   io.onSignal(() => {
     isSignalled = true;
@@ -305,6 +309,7 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
   } catch (error) {
     const other = programAfter(error, run.home, io.env);
     if (other === undefined) throw error;
+
     // Without this turn of the event loop, a signal that has just arrived would be lost.
     await setImmediate();
     if (!isSignalled) {
@@ -327,6 +332,7 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .option("--peer <key@address>", "add a peer (repeatable)", (it, all: string[] = []) => [...all, it])
     .option(...PLAIN_KEYS);
   withSettings(initCommand).action((flags: InitFlags, command: Command) => init(run, flags, command));
+
   // N-376: the next release has accepted the flags, and may know more of them.
   const hasNextRelease = nextProgram("touchmark-node", run.io.env) !== undefined;
   withSettings(program.command("start"))
@@ -335,6 +341,7 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .description("run the node in the foreground; flags override TOUCHMARK_* variables and config.toml")
     .option("--unsafe-storage", "run a test node on macOS, where a power failure can damage its database")
     .action((_: object, command: Command) => start(run, command, options));
+
   program
     .command("reload")
     .description("make a running node read its certificate, peers, log level and API limits again")
@@ -604,33 +611,43 @@ export async function runNode(
   addSnapshotCommands(run);
   addDebugCommands(run);
   addDoctorCommands(run);
+
   try {
     await run.program.parseAsync(args, { from: "user" });
     return run.exitCode;
   } catch (error) {
     run.switchTo(programForData(error, io.env));
-    // Commander has already printed its message or the help text.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-    if (error instanceof KeyFileError) {
-      io.err(`${error.code}: ${error.message}. ${error.advice}\n`);
-      // A supervisor retries after a network error, which is safe only if the PIN was not the cause.
-      return error.code === "HSM_UNAVAILABLE" ? EXIT.network : EXIT.setup;
-    }
-    if (error instanceof NodeError) {
-      io.err(`${error.code}: ${error.message}\n`);
-      // An executor that crashes at startup has no running node to log the cause.
-      if (error.code === "EXECUTOR_FAILED") io.err(`${causeOf(error) ?? ""}\n`);
-      return EXIT[categoryOf(error.code)];
-    }
-    if (error instanceof ModuleError) {
-      const command = error.fix && " Run `touchmark channel module install PACKAGE` with the same --home.";
-      io.err(`${error.code}: ${error.message}. ${error.advice}${command ?? ""}\n`);
-      return EXIT.setup;
-    }
-    const stack = stackWithSources(`${error instanceof Error ? error.stack : error}`);
-    io.err(`Internal error. Please report this bug.\n${stack}\n`);
-    return EXIT.internal;
+    return reportError(error, io);
   }
+}
+
+/** Prints the error that ended a command, and returns the exit code. */
+function reportError(error: unknown, io: ProgramIo): number {
+  // Commander has already printed its message or the help text.
+  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+
+  if (error instanceof KeyFileError) {
+    io.err(`${error.code}: ${error.message}. ${error.advice}\n`);
+    // A supervisor retries after a network error, which is safe only if the PIN was not the cause.
+    return error.code === "HSM_UNAVAILABLE" ? EXIT.network : EXIT.setup;
+  }
+
+  if (error instanceof NodeError) {
+    io.err(`${error.code}: ${error.message}\n`);
+    // An executor that crashes at startup has no running node to log the cause.
+    if (error.code === "EXECUTOR_FAILED") io.err(`${causeOf(error) ?? ""}\n`);
+    return EXIT[categoryOf(error.code)];
+  }
+
+  if (error instanceof ModuleError) {
+    const command = error.fix && " Run `touchmark channel module install PACKAGE` with the same --home.";
+    io.err(`${error.code}: ${error.message}. ${error.advice}${command ?? ""}\n`);
+    return EXIT.setup;
+  }
+
+  const stack = stackWithSources(`${error instanceof Error ? error.stack : error}`);
+  io.err(`Internal error. Please report this bug.\n${stack}\n`);
+  return EXIT.internal;
 }
 
 /** Runs `touchmark-node` as this process. A consensus fork calls this with its own replica factory. */
@@ -640,12 +657,23 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
     process.exitCode = EXIT.setup;
     return;
   }
+
   process.on("uncaughtExceptionMonitor", (error: unknown) => {
     if (error instanceof Error) error.stack = stackWithSources(`${error.stack}`);
   });
   assertNativeCrypto();
+
+  const io = processIo();
+  setProgressListener((line) => io.err(`${line}\n`));
+  // The limits apply to the whole process, so a caller of `runNode` does not get them.
+  if (process.argv.includes("start")) limitHeapGrowth();
+
+  process.exitCode = await runNode(process.argv.slice(2), io, options);
+}
+
+function processIo(): ProgramIo {
   const stdout = pino.destination({ dest: 1, sync: true });
-  const io: ProgramIo = {
+  return {
     env: process.env,
     out: (text) => void stdout.write(text),
     log: logWriter(),
@@ -660,8 +688,4 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
       onParentExit(stop);
     },
   };
-  setProgressListener((line) => io.err(`${line}\n`));
-  // The limits apply to the whole process, so a caller of `runNode` does not get them.
-  if (process.argv.includes("start")) limitHeapGrowth();
-  process.exitCode = await runNode(process.argv.slice(2), io, options);
 }

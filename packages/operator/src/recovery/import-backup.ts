@@ -101,6 +101,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
     );
   }
   await requireUnlocked(paths.chain);
+
   const copy = homePaths(join(home, "import"));
   rmSync(copy.home, { recursive: true, force: true });
   try {
@@ -117,10 +118,12 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
         }
       },
     });
+
     await migrateData(copy.chain);
     const height = await verifyCopy(copy, options);
     writeHomeVersion(copy.home, LEDGER_VERSION);
     syncTree(copy.data);
+
     if (existsSync(paths.data) && readdirSync(paths.data).length > 0) {
       renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);
     }

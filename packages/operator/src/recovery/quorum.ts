@@ -103,12 +103,14 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
       "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
     );
   }
+
   const config = readConfig({ path: paths.config, flags: {}, env: options.env ?? {} });
   if (options.key !== undefined && usesRemoteSigner(config)) {
     throw refused(
       "a remote signer holds this home's key. Run the command without --key to supply the node's data. Then delete the signer's key, and continue in a new home, as after a lost disk.",
     );
   }
+
   const { rules } = await loadFork(config["consensus.protocol"]);
   for (;;) {
     const node = await StoppedNode.open(paths, config["storage.history"], { ...options, rules });
@@ -181,6 +183,7 @@ class RecoveryRun {
         AGAIN,
       );
     }
+
     const replica = this.replay();
     if (this.isComplete()) {
       for (const it of this.local.ballots) this.shared.addBallot(it);
@@ -190,14 +193,38 @@ class RecoveryRun {
         "If the chain has lost its quorum again, run this command with an empty directory.",
       );
     }
+
     for (const data of [node.data, this.local.data]) this.shared.addData(data);
     const { own: operator, committee } = this.tally;
-    const { n, quorum, epoch } = committee;
+    const { epoch } = committee;
     if (operator === undefined) {
       throw refused(
         `no validator of epoch ${epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer export.`,
       );
     }
+    this.reportPosition(operator, committee, replica);
+
+    const homeKey = await readPublicKey(this.paths.validatorKey);
+    this.requireOwnHome(operator, homeKey);
+
+    const decided = this.tally.withQuorum("precommit");
+    if (decided !== undefined) return await this.follow(replica, decided);
+
+    const voter = { operator, key, homeKey };
+    const hasStatement = operator.statements.some((it) => equalBytes(it.nextKey, homeKey));
+    if (!hasStatement) {
+      const isRetired = await this.retireKey(voter, replica);
+      if (!isRetired) return undefined;
+    }
+
+    if (replica.uncertifiedEpochEnd !== undefined) {
+      return this.certifyEpochEnd(key, replica.uncertifiedEpochEnd);
+    }
+    return await this.vote(voter, replica);
+  }
+
+  private reportPosition(operator: Operator, { n, quorum, epoch }: Committee, replica: OfflineReplica): void {
+    const { report } = this;
     report.known.push(
       `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${operator.name}.`,
     );
@@ -209,25 +236,18 @@ class RecoveryRun {
         `Height ${replica.height} is prepared and may be final, so the recovery includes it.`,
       );
     }
-    const homeKey = await readPublicKey(this.paths.validatorKey);
-    const owner = this.tally.operators.find(
-      (it) =>
-        equalBytes(it.key, homeKey) || it.statements.some(({ nextKey }) => equalBytes(nextKey, homeKey)),
-    );
+  }
+
+  /** Refuses a home whose validator key belongs to another operator. */
+  private requireOwnHome(operator: Operator, homeKey: Voter["homeKey"]): void {
+    const ownsHome = ({ key, statements }: Operator) =>
+      equalBytes(key, homeKey) || statements.some((it) => equalBytes(it.nextKey, homeKey));
+    const owner = this.tally.operators.find(ownsHome);
     if (owner !== undefined && owner.index !== operator.index) {
       throw refused(
         `this home belongs to ${owner.name}, but the recovery key belongs to ${operator.name}. Check --home and --key.`,
       );
     }
-    const voter = { operator, key, homeKey };
-    const decided = this.tally.withQuorum("precommit");
-    if (decided !== undefined) return await this.follow(replica, decided);
-    const hasStatement = operator.statements.some((it) => equalBytes(it.nextKey, homeKey));
-    if (!hasStatement && !(await this.retireKey(voter, replica))) return undefined;
-    if (replica.uncertifiedEpochEnd !== undefined) {
-      return this.certifyEpochEnd(key, replica.uncertifiedEpochEnd);
-    }
-    return await this.vote(voter, replica);
   }
 
   private tallyOf(committee: Committee): Tally {
@@ -330,18 +350,22 @@ class RecoveryRun {
       );
       return false;
     }
+
     const passphrase = options.retire();
     await protectEncryptionKeys(paths, passphrase);
     const hasWal = equalBytes(homeKey, operator.key) && existsSync(paths.signed) && node.hasWal;
+
     const secret = secretKeyFromSeed("ed25519", randomBytes(32));
     const signer = nativeSigner(secret);
     const temporary = `${paths.validatorKey}.new`;
     rmSync(temporary, { force: true });
     await writeKeyFile(temporary, secret, passphrase);
+
     // The statement promises that the old key never signs again, so the key is deleted first.
     renameSync(temporary, paths.validatorKey);
     rmSync(paths.signed, { force: true });
     syncDirectoryOf(paths.validatorKey);
+
     const { chain } = node.start;
     const body = {
       validator: operator.key,
@@ -355,6 +379,7 @@ class RecoveryRun {
     };
     this.statements.push({ ...body, signature: key.signer.sign(statementDigest(chain, body)) });
     this.update();
+
     report.done.push(
       "Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.",
     );
@@ -496,9 +521,11 @@ class RecoveryRun {
       );
     }
     this.requireNoBlocksOmittedBy(decided);
+
     const isReached =
       equalBytes(replica.next.parent, decided.parent) && replica.uncertifiedEpochEnd === undefined;
     if (isReached && this.waitsForData(replica, [])) return undefined;
+
     const block = isReached ? this.preview(replica, decided) : undefined;
     const certificate = block && this.tally.certificateOf(block.body);
     if (block === undefined || certificate === undefined) {
@@ -506,6 +533,7 @@ class RecoveryRun {
         `this node cannot reproduce the signed manifest after height ${decided.height - 1}. Get every file of the shared directory, or import a newer export.`,
       );
     }
+
     return await this.install(replica, block.cut, certificate);
   }
 
@@ -513,27 +541,31 @@ class RecoveryRun {
     const { report, tally } = this;
     const { quorum, round } = tally;
     const inRound = tally.votes.filter((it) => it.round === round);
-    const [prevotes, precommits] = (["prevote", "precommit"] as const).map(
-      (phase) =>
-        new Set(
-          inRound.filter((it) => it.phase === phase && it.manifest === manifest).map((it) => it.validator),
-        ).size,
-    );
+
+    const countVoters = (phase: Ballot["phase"]): number => {
+      const votes = inRound.filter((it) => it.phase === phase && it.manifest === manifest);
+      return new Set(votes.map((it) => it.validator)).size;
+    };
+    const prevotes = countVoters("prevote");
+    const precommits = countVoters("precommit");
     report.known.push(
       `In round ${round}, this manifest has ${prevotes} prevotes and ${precommits} precommits. It needs ${quorum} of each.`,
     );
+
     const next = ["Share the new files, and wait until the other operators have run this command.", AGAIN];
     if (tally.voter.prevote !== manifest || inRound.some((it) => it.manifest !== manifest)) {
       next.push(
         `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`,
       );
     }
+
     const prevoted = tally.withQuorum("prevote") ?? cut;
     if (prevoted.height <= cut.height && !equalBytes(prevoted.parent, cut.parent)) {
       next.push(
         "A quorum has prevoted for a manifest that omits blocks which may be final. If no new round finishes, support it with --accept-loss.",
       );
     }
+
     return report.wait("votes", ...next);
   }
 
@@ -550,6 +582,7 @@ class RecoveryRun {
     const { report, paths, node } = this;
     const { changes } = must(cut.recovery, "the recovery of the manifest's cut");
     const keys = changes.flatMap((it) => (it.next === undefined ? [] : [it.next.key])).sort(compareBytes);
+
     addRecoveredPeers(paths.config, changes);
     if (this.pinIfFork(manifest)) {
       const fingerprint = setFingerprint(node.start.chain, Epoch.of(manifest.epoch + 1), keys);
@@ -558,15 +591,18 @@ class RecoveryRun {
         `This is a fork. Every client refuses it until its user runs \`${command}\`. Channels cannot follow it.`,
       );
     }
+
     await node.install(replica, cut, manifest);
     // N-64: a validator that keeps its key asks the set in its state, so it must execute the recovery block first.
     if (existsSync(paths.signed)) return "repeat";
+
     const homeKey = await readPublicKey(paths.validatorKey);
     if (!keys.some((it) => equalBytes(it, homeKey))) {
       report.risks.push(
         "The manifest does not name this home's key. When the chain runs again, replace your validator's key as after a lost disk.",
       );
     }
+
     report.done.push(`Installed the manifest, which ${manifest.signers.length} operators have signed.`);
     return report.wait(
       "complete",

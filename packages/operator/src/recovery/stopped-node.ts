@@ -245,10 +245,12 @@ export class StoppedNode {
       }
       this.deriveCheckpoint();
     }
+
     const own = this.data;
     const bodies = [own, saved, supplied]
       .flatMap((it) => it.bodies)
       .flatMap((bytes) => this.addBody(bytes) ?? []);
+
     // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
     const isUsable = (it: WalEntry) =>
       SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
@@ -256,14 +258,17 @@ export class StoppedNode {
     const isSuperseded = (it: WalEntry) =>
       it.kind === "certificate" && it.certificate.height <= this.height && !this.hasBlock(it.certificate);
     const trusted = [...own.records, ...saved.records.filter(isUsable)];
+
     // M-5: the replay starts at a checkpoint, whose validators may have been replaced since.
     const openEpoch = this.openEpochOf(trusted);
     const isCurrent = (it: WalEntry) => (certifiedEpochOf(it) ?? openEpoch) >= openEpoch;
     const all = [...bodies, ...trusted, ...supplied.records.filter(isUsable).filter(isCurrent)];
     const records = all.filter((it) => !isSuperseded(it));
+
     const replica = this.runReplica(records, (it) =>
       it.epoch < openEpoch && !this.isLatestSet(it) ? undefined : targetOf(it),
     );
+
     for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
     executor.store.flush();
     return replica;
@@ -298,6 +303,7 @@ export class StoppedNode {
   ): OfflineReplica {
     const { chain, genesis } = this.start;
     const { executor, params, checkpoint } = this;
+
     const host = {
       verifier: nativeVerifier,
       resultAt: (height: Height) => executor.store.outcome(height),
@@ -314,6 +320,7 @@ export class StoppedNode {
           ? this.execute(block)
           : this.previewed.execute(block, this.bodiesOf(block)),
     };
+
     const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
     const replica = new OfflineReplica(config, { checkpoint, records }, host, targetOf);
     if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);

@@ -56,11 +56,13 @@ export class Tally {
     this.committee = committee;
     this.operators = operators;
     this.options = options;
+
     this.own = options.key && operatorWithKey(operators, options.key.publicKey);
     this.selection = newestStatements(operators, options.excluded);
     const present = operators.filter((it) => it === this.own || this.selection[it.index] !== undefined);
     const voters = options.isFork && present.length < committee.quorum ? present : operators;
     this.quorum = Math.min(committee.quorum, voters.length);
+
     this.votes = ballots.flatMap((ballot) => {
       const { phase, round, body, recoveryKey } = ballot;
       const operator = operatorWithKey(voters, recoveryKey);

@@ -44,11 +44,13 @@ export async function rehearse(
   const start = readHomeGenesis(paths);
   const report = new RehearsalReport();
   report.steps.push("Loaded the configuration and the genesis.");
+
   await withDataCopy(home, async (directory) => {
     const copy = homePaths(directory);
     if (config["index.enabled"]) {
       await report.attempt("the search index", () => indexRecords(copy, start.chain.chainId, report));
     }
+
     const store = await LevelStore.open({ path: copy.chain, sync: false, cacheEntries: true });
     try {
       await runLedger(start, store, version, report);
@@ -61,6 +63,7 @@ export async function rehearse(
     const detail = "to leave this home unchanged, restore a backup with this release, and rehearse that home";
     throw new NodeError(error.code, { at: home, detail });
   });
+
   return report;
 }
 
@@ -78,14 +81,17 @@ async function runLedger(
     const detail = `the chain has ledger version ${active}, so rehearse a release of version ${active + 1} first`;
     throw new NodeError("OTHER_RELEASE_REQUIRED", { at: store.path, detail });
   }
+
   const { height, time } = view.get(ledgerHead, SINGLETON_KEY)?.header ?? {
     height: Height.min,
     time: genesis.time,
   };
   report.steps.push(`Copied height ${height}, which has ledger version ${active}.`);
+
   const records = checkRecords(store, report);
   await report.attempt("reading the recent blocks", () => checkRecentBlocks(store, height, report));
   await report.attempt("reading the approval requests", () => checkApprovalRequests(store, time, report));
+
   const blocks = new EmptyBlocks(chain, openState(nodeLedger, chain, store), time, report);
   await report.attempt("the execution of blocks", () => {
     const before = new Map(readAll(store, parameters));

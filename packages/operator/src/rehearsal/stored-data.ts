@@ -82,6 +82,7 @@ export function checkRecentBlocks(store: LevelStore, latest: Height, report: Reh
   const blocks = new BlockHistory(nodeLedger, store);
   const envelope = envelopeSchema(nodeLedger.registry);
   const first = Math.max(firstStoredHeight(store), latest - RECENT_BLOCKS_MAX + 1);
+
   let height = latest;
   let transactions = 0;
   try {
@@ -92,18 +93,20 @@ export function checkRecentBlocks(store: LevelStore, latest: Height, report: Reh
         const transaction = decodeTransaction(envelope, nativeHasher, body);
         if (isRejection(transaction)) {
           report.add("failure", "a transaction does not decode", `height ${height}`);
-        } else {
-          for (const it of retiredAmong(transaction.ops)) {
-            report.add("warning", `clients still send the retired operation ${it}`, `height ${height}`);
-          }
+          continue;
+        }
+        for (const name of retiredAmong(transaction.ops)) {
+          report.add("warning", `clients still send the retired operation ${name}`, `height ${height}`);
         }
       }
+
       // Reading a receipt decodes its events.
       for (const _ of blocks.receipts(height));
     }
   } finally {
     blocks.close();
   }
+
   report.steps.push(`Read the latest ${latest - height} blocks, with ${transactions} transactions.`);
 }
 
@@ -134,6 +137,7 @@ export function checkParameters(
     const { number, defaultValue } = catalog.parameter(name);
     return state.get(parameters, number)?.value ?? defaultValue;
   }
+
   for (const name of catalog.parameterNames) {
     const parameter = catalog.parameter(name);
     const stored = state.get(parameters, parameter.number);
@@ -145,6 +149,7 @@ export function checkParameters(
       report.add("failure", `the parameter ${name} is outside its bounds`, `it is ${textOf(stored)}`);
     }
   }
+
   const conflict = findParameterConflict(catalog, current);
   if (conflict !== undefined) report.add("failure", "the parameters violate a constraint", conflict.name);
 }

@@ -22,6 +22,7 @@ export async function connectToPeers(
 ): Promise<PeerConnections> {
   const { forkId } = await loadFork(home.config["consensus.protocol"]);
   const holder = await openKeyHolder(home.validatorKey);
+
   const ignore = (): void => undefined;
   const transport = new Libp2pTransport({
     nodeSeed: home.nodeKey.bytes,
@@ -39,6 +40,7 @@ export async function connectToPeers(
     onUnreachable: (address, reason) => warn(`cannot reach ${address}: ${reason}`),
   });
   const close = (): Promise<void> => transport.close().finally(() => holder.close());
+
   try {
     transport.admit(peers);
     const request = () => Promise.reject(new Error("this node is being repaired"));
@@ -50,6 +52,7 @@ export async function connectToPeers(
     await close();
     throw error;
   }
+
   return {
     get keys() {
       return transport.peers.map((it) => it.key);

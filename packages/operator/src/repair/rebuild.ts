@@ -104,12 +104,14 @@ export class Rebuild {
     this.certifiedTo = store.height;
     this.parentHash = base?.blockHash ?? start.genesis.digest;
     this.trustedSets = base === undefined ? [start.genesis.validators] : setsAfter(base);
+
     const required = this.old.stateHeight;
     const to = this.old.lastHeight;
     // A fetched block at the end needs a certificate, which may be that of a later height.
     while (store.height < to || this.suspects.length > 0) {
       const height = Height.of(store.height + 1);
       if (height > to + UNCERTIFIED_MAX) throw this.mismatch(to);
+
       const isConfirmed = this.suspects.length === 0;
       const found = await this.find(height);
       // A crash can leave the newest height incomplete. It is above the state, so the WAL still has it.
@@ -119,6 +121,7 @@ export class Rebuild {
         this.suspects = [];
         return false;
       }
+
       const { outcome } = this.executor.execute(found.block, found.bodies);
       if (await this.certify(found.block, outcome)) this.suspects = [];
       if (this.suspects.length === 0) this.trustedSets = setsAfter(outcome);
@@ -152,12 +155,15 @@ export class Rebuild {
     const { store } = this.executor;
     const found = await this.find(height);
     if (found === undefined) return false;
-    const accept = (it: BlockResults | undefined) => {
-      if (it?.outcome.height !== height || !equalKeyLists(it.outcome.validators, validators)) {
+
+    const accept = (results: BlockResults | undefined) => {
+      if (results?.outcome.height !== height || !equalKeyLists(results.outcome.validators, validators)) {
         return undefined;
       }
-      const encoded = headers.encode(it);
-      return headers.check(found.block, it, encoded) === undefined ? { ...it, ...encoded } : undefined;
+      const encoded = headers.encode(results);
+      return headers.check(found.block, results, encoded) === undefined
+        ? { ...results, ...encoded }
+        : undefined;
     };
     const local = accept(unlessDamaged(() => storedResults(this.old.blocks, height)));
     const fetched = local
@@ -165,13 +171,16 @@ export class Rebuild {
       : await this.fetch("results", height, (it) => accept(decodeResults(it)));
     const applied = local ?? fetched?.value;
     if (applied === undefined) return false;
+
     this.suspect(fetched);
     headers.head = applied.head;
+
     // Consensus continues from the last outcome, so its fields come from the imported state.
     const { receipts, events } = applied.outcome;
     const outcome =
       height === store.height ? { ...store.outcome(height), receipts, events } : applied.outcome;
     store.keep({ ...found, applied, outcome });
+
     await this.certify(found.block, outcome);
     // This node's own header confirms every block and receipt up to it. A certificate would confirm no receipt.
     if (local !== undefined) this.suspects = [];
@@ -216,21 +225,40 @@ export class Rebuild {
     { stateRoot }: OutcomeRecord,
   ): Promise<boolean> {
     const { store } = this.executor;
-    const accept = (it: FinalityCertificate | undefined) =>
-      it?.height === height && this.trustedSets.some((set) => isSignedBy(this.chain, it, set))
-        ? it
-        : undefined;
-    const finality =
-      accept(this.old.certificate(height) ?? store.finality(height)) ??
-      (await this.fetch("certificate", height, ([bytes]) => accept(decodeItem(finalityCertificate, bytes))))
-        ?.value;
+    const finality = await this.findCertificate(height);
     if (finality === undefined) return false;
+
     const isSameBlock =
       finality.epoch === epoch &&
       equalBytes(finality.digest, digest) &&
       equalBytes(finality.blockHash, blockHash);
     if (!isSameBlock || !equalBytes(finality.stateRoot, stateRoot)) throw this.mismatch(height);
+
     store.storeFinality(finality);
+    this.archiveLanes(height, finality);
+    return true;
+  }
+
+  /** Asks peers only if the directory has no certificate that a trusted set has signed. */
+  private async findCertificate(height: Height): Promise<FinalityCertificate | undefined> {
+    const { store } = this.executor;
+    const accept = (certificate: FinalityCertificate | undefined) => {
+      if (certificate?.height !== height) return undefined;
+      return this.trustedSets.some((it) => isSignedBy(this.chain, certificate, it)) ? certificate : undefined;
+    };
+
+    const local = accept(this.old.certificate(height) ?? store.finality(height));
+    if (local !== undefined) return local;
+
+    const fetched = await this.fetch("certificate", height, ([bytes]) =>
+      accept(decodeItem(finalityCertificate, bytes)),
+    );
+    return fetched?.value;
+  }
+
+  /** Archives the available lanes of the heights that the certificate has confirmed. */
+  private archiveLanes(height: Height, finality: FinalityCertificate): void {
+    const { store } = this.executor;
     while (this.certifiedTo < height) {
       this.certifiedTo = Height.of(this.certifiedTo + 1);
       const lanes = this.fetchedLanes.get(this.certifiedTo) ?? this.old.intactLanes(this.certifiedTo);
@@ -239,7 +267,6 @@ export class Rebuild {
       store.archive(laneHeaderOf({ ...lanes, finality }), batches);
     }
     this.fetchedLanes.clear();
-    return true;
   }
 
   private async fetch<T>(

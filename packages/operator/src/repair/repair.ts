@@ -55,17 +55,20 @@ export async function repairChain(options: RepairOptions): Promise<RepairResult>
   await requireUnlocked(paths.chain);
   installImport(paths.chain);
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
+
   const manifestName = readManifestName(paths.chain);
   const directory = `${paths.chain}.repair`;
   const old = await SalvagedChain.open(paths.chain);
   const peers = new HistoryPeers(options.connect);
   try {
     const result = await rebuild(paths, directory, { old, peers }, options);
+
     // A node that has run since the start may have truncated the WAL above the rebuilt height.
     await requireUnlocked(paths.chain);
     if (readManifestName(paths.chain) !== manifestName) {
       throw new NodeError("STORE_LOCKED", { at: paths.chain, detail: "it was opened during the repair" });
     }
+
     // N-1063: the record may already name the next version.
     writeHomeVersion(options.home, LEDGER_VERSION);
     discardImport(paths.chain);
@@ -104,6 +107,7 @@ async function rebuild(
   // The damage may include the record that marks past values as kept, so the setting counts too.
   const keepsHistory =
     old.keepsHistory || readConfig({ path: paths.config, flags: {}, env: {} })["storage.history"];
+
   const rejectedPeers = new Set<string>();
   for (;;) {
     rmSync(path, { recursive: true, force: true });
@@ -112,12 +116,14 @@ async function rebuild(
     const { store } = executor;
     const base = store.height;
     const attempt = new Rebuild(executor, old, peers);
+
     try {
       requireUsableBase(store.state.store);
       await attempt.keepEarlier(first, changes);
       const isComplete = await attempt.run();
       const { height } = store;
       if (!isComplete) await requireRestartAt(paths, start, height);
+
       return {
         height,
         checked: rangeOf(store.first, base),

@@ -58,9 +58,16 @@ function heightAt(bytes: Uint8Array, at: number, log: LogName): Height | undefin
 /** The start of each record of a height, and the end of the last one. */
 function recordOffsets(bytes: Uint8Array, start: number, height: Height): readonly number[] {
   const offsets = [start];
-  for (let [at, empty] = [start, 0]; empty <= EMPTY_RECORDS_MAX;) {
+  let at = start;
+  let empty = 0;
+  while (empty <= EMPTY_RECORDS_MAX) {
     const isPresent = readFrame(bytes, at, checksumSeed(height, offsets.length - 1)) !== undefined;
-    [at, empty] = isPresent ? [frameEnd(bytes, at), 0] : [at, empty + 1];
+    if (isPresent) {
+      at = frameEnd(bytes, at);
+      empty = 0;
+    } else {
+      empty += 1;
+    }
     offsets.push(at);
   }
   return offsets.slice(0, -EMPTY_RECORDS_MAX - 1);

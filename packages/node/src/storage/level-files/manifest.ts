@@ -74,7 +74,9 @@ export class Manifest {
   /** Reads the changes since the last call. */
   update(listener?: TableListener): void {
     const { size } = statSync(this.path);
-    for (let [upTo, length] = [this.end, READ_BYTES]; upTo < size;) {
+    let upTo = this.end;
+    let length = READ_BYTES;
+    while (upTo < size) {
       upTo = Math.min(size, this.end + length);
       const { records, end } = readLog(this.readUpTo(upTo), this.path, this.end);
       for (const record of records) this.apply(new FieldReader(record, this.path), listener);

@@ -131,7 +131,10 @@ export class TableIndex {
   private entryOf(block: number): IndexEntry {
     const fields = new FieldReader(this.index, this.table.path);
     fields.offset = wordFromEnd(this.index, 1 + this.blockCount - block);
-    const [, keyLength] = [fields.varint(), fields.varint(), fields.varint()];
+
+    fields.varint(); // The length of the shared prefix.
+    const keyLength = fields.varint();
+    fields.varint(); // The length of the value.
     return { key: fields.key(keyLength), offset: fields.varint(), size: fields.varint() };
   }
 

@@ -120,13 +120,19 @@ export interface Commit extends CommitHeader {
 /** `data` comes from sectors with valid checksums. The results are views of it. */
 export function decodeCommit(data: Uint8Array): Commit {
   const view = new DataView(data.buffer, data.byteOffset, data.length);
-  const [records, bodies, chunks]: [Uint8Array[], Uint8Array[], Uint8Array[]] = [[], [], []];
+
+  const records: Uint8Array[] = [];
+  const bodies: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   for (let at = ITEMS_AT, length = view.getUint32(LENGTH_AT); at < length;) {
     const end = at + ITEM_HEADER_BYTES + readUint32(data, at + 1);
-    const items = data[at] === RECORD_ITEM ? records : data[at] === BODY_ITEM ? bodies : chunks;
-    items.push(data.subarray(at + ITEM_HEADER_BYTES, end));
+    const item = data.subarray(at + ITEM_HEADER_BYTES, end);
+    if (data[at] === RECORD_ITEM) records.push(item);
+    else if (data[at] === BODY_ITEM) bodies.push(item);
+    else chunks.push(item);
     at = end;
   }
+
   return {
     position: Number(view.getBigUint64(POSITION_AT)),
     head: { segment: view.getUint32(HEAD_SEGMENT_AT), position: Number(view.getBigUint64(HEAD_POSITION_AT)) },
