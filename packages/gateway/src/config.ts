@@ -64,12 +64,15 @@ async function readInput(section: ConfigSection): Promise<InputConfig> {
     INPUT_NAME.test(it) ? it : undefined,
   );
   const load = INPUT_TYPES[type] ?? section.missing("type");
-  const input = await (await load())(section);
+  const configure = await load();
+  const input = await configure(section);
+
   const steps = readStepRule(section, input.steps);
   const meters = section.sections("meters").map(readMeterRule);
   const conditions = section.sections("conditions");
   const unitConditions = section.sections("unit-conditions");
   const batches = section.has("batches") ? [readBatchRule(section.section("batches"))] : [];
+
   const rules = [
     ...(steps === undefined ? [] : [steps]),
     reportedConditions,
@@ -84,6 +87,7 @@ async function readInput(section: ConfigSection): Promise<InputConfig> {
     ...batches.map((it) => [it.counter]),
     ...meters.flatMap((it) => it.observations.map((observation) => [observation])),
   ].filter((it) => it.length > 0);
+
   requireDistinct(conditions, "code");
   requireDistinct(unitConditions, "unit", "measured");
   return { name: name ?? type, type, input, rules, meters, observations };

@@ -157,10 +157,12 @@ class Gateway {
     const { database, signal, ledger } = this;
     const { buffer } = this.options.config;
     const log = this.options.logOf(name);
+
     const intake = new Intake(database, buffer, config, log);
     this.intakes.push(intake);
     const directory = join(buffer.directory, "inputs", name);
     mkdirSync(directory, { recursive: true, mode: 0o700 });
+
     const commit = async (batch: Batch) => {
       await this.waitForCapacity(log);
       intake.commit(batch);
@@ -171,12 +173,14 @@ class Gateway {
       await input.run(context);
       signal.throwIfAborted();
       if (!input.isFinite) throw new Error(`${input.source} closed the connection`);
+
       const problem = intake.finish();
       log.info(`finished reading ${input.source}`);
       if (problem === undefined) return;
       log.warn(problem);
       this.unusable.push(problem);
     };
+
     log.info(`reading ${input.source}`);
     const timer = input.isFinite ? undefined : setInterval(() => flushDue(intake, log), FLUSH_INTERVAL_MS);
     try {

@@ -82,12 +82,18 @@ export class Intake {
         warnings.push(`malformed input: ${item.reason}`);
       },
     };
+
     database.transaction(() => {
       const runs = config.rules.map((rule) => rule(context));
       body(runs, context);
       for (const run of runs) run.save?.();
     });
+
     this.malformed += malformed;
+    this.logWarnings(warnings);
+  }
+
+  private logWarnings(warnings: readonly string[]): void {
     for (const message of warnings.slice(0, WARNINGS_PER_BATCH_MAX)) this.log.warn(message);
     if (warnings.length > WARNINGS_PER_BATCH_MAX) {
       this.log.warn(

@@ -135,6 +135,7 @@ function checkModel(calibration: Calibration): string {
     "measured",
     "error",
   ]);
+
   const errors = calibration.peaks.flatMap((real) => {
     const model = predictPeak(calibration, real.validators);
     const rate = model.rate / real.rate - 1;
@@ -146,6 +147,7 @@ function checkModel(calibration: Calibration): string {
       { error: cpu, text: `CPU time of ${real.validators} real validators` },
     ];
   });
+
   const [worst] = errors.toSorted((a, b) => Math.abs(b.error) - Math.abs(a.error));
   if (worst === undefined) return "The model was not compared with real nodes.";
   const verb = worst.error > 0 ? "overestimates" : "underestimates";
@@ -231,10 +233,12 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   const verifiers = integerFlag(flags, "verifiers", 1, VERIFIERS_MAX) ?? 1;
   const mbps = integerFlag(flags, "mbps", 1, MBPS_MAX) ?? MBPS;
   const seed = integerFlag(flags, "seed", 0, SEED_MAX) ?? 1;
-  const [path, out = OUT] = [textFlag(flags, "costs"), textFlag(flags, "out")];
+  const path = textFlag(flags, "costs");
+  const out = textFlag(flags, "out") ?? OUT;
   const calibration = path === undefined ? DEFAULT_CALIBRATION : readCalibration(path);
   const protocol = textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL;
   await loadCheckedProtocol(protocol);
+
   const { costs } = calibration;
   const hardware: Hardware = { costs, cores, isShared: false, verifiers, bitsPerSecond: mbps * 1e6 };
   const setup = `${basename(protocol)}, ${cores} cores, ${formatNumber(mbps)} Mbit/s, one seed`;

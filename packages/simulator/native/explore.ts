@@ -45,25 +45,26 @@ export async function exploreCases(args: readonly string[]): Promise<number> {
     console.log(HELP);
     return EXIT_OK;
   }
+
   const plantedFault = nameFlag(flags, "planted-fault", PLANTED_FAULTS);
   const { createReplica, rules } = await loadCheckedProtocol(textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL);
   if (createReplica !== TOUCHMARK.createReplica) {
     throw new UsageError("Only the standard replica can be explored. Use a fork that exports only rules.");
   }
+
   const headings = ["states", "schedules", "ends", "healed", "violations", "CPU s"];
   console.log("case".padEnd(24) + headings.map((it) => it.padStart(11)).join(""));
+
   let violations = 0;
   for (const name of names.length === 0 ? CASES.keys() : names) {
-    const it = CASES.get(name);
-    if (it === undefined) continue;
+    const exploredCase = CASES.get(name);
+    if (exploredCase === undefined) continue;
+
     const before = process.cpuUsage();
-    const result = explore(
-      it,
-      plantedFault === undefined ? undefined : PLANTED_FAULTS.get(plantedFault),
-      SAMPLES,
-      rules,
-    );
+    const fault = plantedFault === undefined ? undefined : PLANTED_FAULTS.get(plantedFault);
+    const result = explore(exploredCase, fault, SAMPLES, rules);
     const { user, system } = process.cpuUsage(before);
+
     console.log(row(name, result, (user + system) / MICROS_PER_SECOND));
     if (result.violation === undefined) continue;
     violations += 1;

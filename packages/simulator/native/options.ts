@@ -101,16 +101,15 @@ export function parseOptions(args: readonly string[], command: string): Options 
   const timeline = textFlag(flags, "timeline");
   const scenario = textFlag(flags, "scenario");
   const trace = flags.has("trace");
-  if (
-    seed === undefined &&
-    scenario === undefined &&
-    (trace || flags.has("shrink") || timeline !== undefined)
-  ) {
+
+  const needsSingleRun = trace || flags.has("shrink") || timeline !== undefined;
+  if (needsSingleRun && seed === undefined && scenario === undefined) {
     throw new UsageError("--trace, --shrink and --timeline require --seed or --scenario.");
   }
   if (seed !== undefined && scenario !== undefined) {
     throw new UsageError("--seed and --scenario cannot be combined.");
   }
+
   return {
     command,
     help: flags.has("help"),

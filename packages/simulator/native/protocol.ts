@@ -51,6 +51,26 @@ function requireFastElection({ election }: Rules, path: string): void {
   }
 }
 
+/** Checks the lists that a fork can set in its `simulation` export. */
+function checkDeclarations(protocol: Protocol, path: string): void {
+  const { properties, excludedProperties = [] } = protocol;
+  if (![properties, excludedProperties].every(Array.isArray)) {
+    throw new UsageError(`In ${path}, properties and excludedProperties must be arrays of names.`);
+  }
+
+  const { assumptions = [] } = protocol;
+  if (!Array.isArray(assumptions) || assumptions.some((it) => typeof it !== "string")) {
+    throw new UsageError(`In ${path}, assumptions must be an array of sentences.`);
+  }
+
+  const unknown = [...properties, ...excludedProperties].find((it) => !PROPERTY_NAMES.includes(it));
+  if (unknown !== undefined) {
+    throw new UsageError(
+      `${path} names the unknown property "${unknown}". Choose from: ${PROPERTY_NAMES.join(", ")}.`,
+    );
+  }
+}
+
 /** Resolves the name of a built-in protocol, or loads a fork (docs/guide/forking-consensus.md). */
 export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   const builtIn = PROTOCOLS.get(nameOrPath);
@@ -60,26 +80,15 @@ export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
       `--protocol must be ${[...PROTOCOLS.keys()].join(", ")} or an existing file, got "${nameOrPath}".`,
     );
   }
+
   const fork = await importFork(nameOrPath);
   const defect = findForkDefect(fork);
   if (defect !== undefined) throw new UsageError(`${nameOrPath} ${defect}.`);
   const { createReplica = TOUCHMARK.createReplica, rules, simulation } = fork;
   if (rules !== undefined) requireFastElection(rules, nameOrPath);
+
   const protocol: Protocol = { ...TOUCHMARK, assumptions: undefined, ...simulation, createReplica, rules };
-  const { properties, excludedProperties = [] } = protocol;
-  if (![properties, excludedProperties].every(Array.isArray)) {
-    throw new UsageError(`In ${nameOrPath}, properties and excludedProperties must be arrays of names.`);
-  }
-  const { assumptions = [] } = protocol;
-  if (!Array.isArray(assumptions) || assumptions.some((it) => typeof it !== "string")) {
-    throw new UsageError(`In ${nameOrPath}, assumptions must be an array of sentences.`);
-  }
-  const unknown = [...properties, ...excludedProperties].find((it) => !PROPERTY_NAMES.includes(it));
-  if (unknown !== undefined) {
-    throw new UsageError(
-      `${nameOrPath} names the unknown property "${unknown}". Choose from: ${PROPERTY_NAMES.join(", ")}.`,
-    );
-  }
+  checkDeclarations(protocol, nameOrPath);
   return protocol;
 }
 

@@ -28,11 +28,13 @@ export function saveFailure(
   const path = out ?? `out/sim/${name}.scenario`;
   mkdirSync(dirname(path), { recursive: true });
   console.error(`${violationText(first)}\nShrinking ${path}. Ctrl-C keeps the shortest version so far.`);
+
   let text = "";
   shrink(lines, first, run, ({ statements, violation }) => {
     text = `# ${violation.property}: ${violation.detail.replaceAll("\n", " ")}\n${statements.join("\n")}\n`;
     writeFileSync(path, text);
   });
+
   const protocol = spec.protocol === DEFAULT_PROTOCOL ? "" : ` --protocol ${spec.protocol}`;
   const fault = spec.plantedFault === undefined ? "" : ` --planted-fault ${spec.plantedFault}`;
   const exclusion = exclusionHelp(first, spec.protocol, run.protocol);
@@ -49,6 +51,7 @@ function runText(name: string, text: string, options: Options, run: SearchOption
     console.error(`${name}: ${scenario.message}`);
     return EXIT_USAGE;
   }
+
   const recorder = new Timeline();
   const listeners = [
     ...(timeline === undefined ? [] : [recorder]),
@@ -56,11 +59,13 @@ function runText(name: string, text: string, options: Options, run: SearchOption
   ];
   const violations = runScenario(scenario, { ...run, listeners });
   if (timeline !== undefined) writeFileSync(timeline, recorder.page(name));
+
   const [first] = violations;
   if (first === undefined) {
     console.log(`${name}: ${scenario.steps.length} steps passed`);
     return EXIT_OK;
   }
+
   if (options.shrink) {
     saveFailure(`shrunk-${basename(name, ".scenario").replaceAll(" ", "-")}`, [text], first, options, run);
   } else {

@@ -41,12 +41,14 @@ export async function search(
     };
     return new Worker(new URL("./worker.ts", import.meta.url), { workerData, resourceLimits });
   });
+
   const { promise, resolve, reject } = Promise.withResolvers<RandomRun | undefined>();
   let running = workers.length;
   for (const [index, worker] of workers.entries()) {
     let seed = request.from + index;
     const fail = () => reject(new WorkerFailure(`The run of seed ${seed} does not end.`));
     const silence = setTimeout(fail, SILENCE_MAX_MS);
+
     worker.on("message", (run: RandomRun) => {
       seed += step;
       silence.refresh();
@@ -56,9 +58,11 @@ export async function search(
     worker.on("error", (cause) => reject(new WorkerFailure(`A worker failed: ${inspect(cause)}`, { cause })));
     worker.on("exit", () => {
       clearTimeout(silence);
-      if (--running === 0) resolve(undefined);
+      running -= 1;
+      if (running === 0) resolve(undefined);
     });
   }
+
   try {
     return await promise;
   } finally {

@@ -226,13 +226,16 @@ class StepRun implements RuleRun {
     const { context, open, series } = this;
     if (open === undefined) return;
     this.open = undefined;
+
     const { from, name, job, content } = open;
     const parameters = parametersJson(open.parameters);
     const telemetry = this.telemetry.take({ from, to }, { outcome, parameters });
+
     const previous = context.queue.latest(series, from);
     const isAdjacent = previous?.to === from;
     // A replay starts a step at the last timestamp of a step that was found before.
     if (isAdjacent && from === to && !isPartial(previous)) return;
+
     const paramsDigest = digestOfJson(parameters);
     const body = {
       kind: "step",
@@ -248,6 +251,7 @@ class StepRun implements RuleRun {
       context.queue.add({ series, from, to, body, telemetry });
       return;
     }
+
     context.warn(`skipped the step of ${formatTimestamp(from)}, which is shorter than min-duration`);
     context.queue.add({ series, from, to, body }, "skipped");
   }
@@ -265,6 +269,7 @@ function isPartial({ body }: QueuedEvent): boolean {
 /** Undefined for `steps: off`. */
 export function readStepRule(input: ConfigSection, defaults: StepDefaults | undefined): Rule | undefined {
   if (input.isValue("steps") && input.choice("steps", ["off"]) === "off") return undefined;
+
   const section = input.section("steps");
   const texts = (key: keyof StepDefaults) => section.texts(key) ?? (defaults ?? NO_DEFAULTS)[key];
   const settings: StepSettings = {
@@ -277,6 +282,7 @@ export function readStepRule(input: ConfigSection, defaults: StepDefaults | unde
     job: section.text("job"),
     minDuration: section.duration("min-duration", Duration.of(0n), Duration.of(DAY)) ?? Duration.of(0n),
   };
+
   const { state, running, completed, interrupted } = settings;
   for (const key of ["running", "completed"] as const) {
     if (state.length > 0 && settings[key].length === 0) section.missing(key);
@@ -289,5 +295,6 @@ export function readStepRule(input: ConfigSection, defaults: StepDefaults | unde
       "Set `completed` and `interrupted` to lists without it.",
     );
   }
+
   return (context) => new StepRun(settings, context);
 }

@@ -1,6 +1,6 @@
 /** The minimum and maximum of a unit's condition, such as its temperature, in each interval. */
 import type { ConfigSection } from "@touchmark/client";
-import { idToText, integer, Nanos, tuple } from "@touchmark/core";
+import { idToText, integer, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { TELEMETRY_BYTES_MAX, Telemetry } from "../buffer/telemetry.ts";
 import type { Observation } from "../machine-data/input.ts";
@@ -36,11 +36,14 @@ const intervalSchema = tuple({
   openedAt: Nanos.schema,
 });
 
+type Interval = ValueOf<typeof intervalSchema>;
+
 function startRun(settings: Settings, context: RuleContext): RuleRun {
   const { unit, every, measured } = settings;
   const series = `unit condition ${context.input} ${idToText("unit", unit)} ${measured}`;
   const telemetry = new Telemetry(context.database, series);
   let open = loadState(context, series, intervalSchema);
+
   const close = () => {
     if (open === undefined) return;
     const { from, to, min, max } = open;
@@ -49,16 +52,17 @@ function startRun(settings: Settings, context: RuleContext): RuleRun {
     context.queue.add({ series, from, to, body, telemetry: file });
     open = undefined;
   };
+
+  const endsBefore = (interval: Interval, time: Nanos) => {
+    if (isClockError(interval.to, time)) return true;
+    if (time <= interval.to) return false;
+    return time - interval.from >= every || interval.bytes >= context.telemetryBytesMax;
+  };
+
   const add = ({ time, name, value }: Observation, scaled: number) => {
-    if (open !== undefined && isClockError(open.to, time)) close();
-    if (
-      open !== undefined &&
-      time > open.to &&
-      (time - open.from >= every || open.bytes >= context.telemetryBytesMax)
-    ) {
-      close();
-    }
+    if (open !== undefined && endsBefore(open, time)) close();
     const before = open ?? { from: time, to: time, min: scaled, max: scaled, bytes: 0, openedAt: now() };
+
     // Only a later time closes an interval. The value of a rejected sample still counts for the range.
     const isFull = before.bytes >= TELEMETRY_BYTES_MAX;
     if (isFull) {
@@ -67,22 +71,27 @@ function startRun(settings: Settings, context: RuleContext): RuleRun {
         data: `${value}`,
       });
     }
+
+    const addedBytes = isFull ? 0 : telemetry.add({ time, name, value });
     open = {
       from: time < before.from ? time : before.from,
       to: time > before.to ? time : before.to,
       min: Math.min(before.min, scaled),
       max: Math.max(before.max, scaled),
-      bytes: before.bytes + (isFull ? 0 : telemetry.add({ time, name, value })),
+      bytes: before.bytes + addedBytes,
       openedAt: before.openedAt,
     };
   };
+
   return {
     apply(item) {
       if (item.kind !== "observation" || !isOneOf(item.name, [settings.observation])) return;
+
       const number = numberOf(context, item);
       const earlier = context.queue.latest(series, item.time);
       // This time belongs to an interval that was reported before.
       if (number === undefined || (earlier !== undefined && item.time <= earlier.to)) return;
+
       const scaled = toInteger(settings.scale(number));
       if (Number.isSafeInteger(scaled)) add(item, scaled);
       else context.reject({ reason: `${item.name} is too large`, data: `${item.value}` });

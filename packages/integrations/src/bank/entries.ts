@@ -31,6 +31,17 @@ type Outcome = ReviewReason | "waiting" | { readonly mintedAs?: Digest };
 
 const DONE = {};
 
+function isForRecipient({ assignedTo, reference }: Entry, account: Id<"acct">): boolean {
+  if (assignedTo !== undefined) return equalBytes(assignedTo, account);
+  return reference === undefined || reference === payInReference(account);
+}
+
+function payerDigestOf({ kind, partyAccount }: Entry, secret: Bank["secret"]): Digest | undefined {
+  // A returned withdrawal is not a payment from that account.
+  if (partyAccount === undefined || kind !== "credit") return undefined;
+  return toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
+}
+
 /** Processes entries for one pass of the worker. */
 export class EntryProcessor {
   private readonly bank: Bank;
@@ -148,33 +159,26 @@ export class EntryProcessor {
     recipient: () => Promise<Id<"acct"> | ReviewReason>,
   ): Promise<Outcome> {
     const { ledger, store, account, secret } = this.bank;
-    const { id, creditId, amount, reference, assignedTo, partyAccount } = entry;
+    const { id, creditId, amount, assignedTo } = entry;
     if (amount === undefined) return "amount";
+
     const minted = (it: Digest) => ledger.get(bankCredits, { currency: account.code, id: it });
     const [own, first] = await Promise.all([minted(id), minted(creditId)]);
     if (own !== undefined) return { mintedAs: id };
     if (first !== undefined) {
-      const isSameRecipient =
-        assignedTo === undefined
-          ? reference === undefined || reference === payInReference(first.to)
-          : equalBytes(assignedTo, first.to);
-      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry)) {
-        return { mintedAs: creditId };
-      }
+      const isSameCredit = first.amount === amount && isForRecipient(entry, first.to);
+      if (isSameCredit && !store.isCreditTaken(entry)) return { mintedAs: creditId };
       if (assignedTo === undefined || entry.reason !== "reference-reused") return "reference-reused";
     }
+
     const to = await recipient();
     if (typeof to === "string") return to;
     const status = (await ledger.get(participants, to))?.status;
-    if (status === undefined || status === "CLOSED") {
-      return status === undefined ? "unmatched" : "account-closed";
-    }
+    if (status === undefined) return "unmatched";
+    if (status === "CLOSED") return "account-closed";
     if (amount > (await this.available())) return "waiting";
-    // A returned withdrawal is not a payment from that account.
-    const payer =
-      partyAccount === undefined || entry.kind !== "credit"
-        ? undefined
-        : toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
+
+    const payer = payerDigestOf(entry, secret);
     const recovers = findKeyFingerprint(entry.remittance ?? "");
     const credit = { id: first === undefined ? creditId : id, payer, recovers };
     if (await this.needsApproval(credit.id, to, amount)) {
@@ -185,6 +189,7 @@ export class EntryProcessor {
       );
       return "daily-limit";
     }
+
     await ledger.submit([
       op("currency.mint", { currency: account.code, to, amount: Amount.of(amount), credit }),
     ]);

@@ -67,46 +67,55 @@ function reasonOf(it: BankTransaction, references: number, isWithdrawal: boolean
   return references > 1 ? "ambiguous" : undefined;
 }
 
+/** Shows all decimals that the bank has sent, without trailing zeros. */
+function formatBankAmount({ value, currency }: BankAmount): string {
+  const digits = `${value}`.padStart(BANK_DECIMALS + 1, "0");
+  const decimal = digits.replace(new RegExp(`.{${BANK_DECIMALS}}$`), ".$&");
+  return `${decimal.replace(/\.?0+$/, "")} ${currency}`;
+}
+
 /** `repeats` counts the entries of the statement that look the same, which are separate payments. */
 function entryOf(
   account: ImportAccount,
   statement: BankStatement,
-  it: BankTransaction,
+  transaction: BankTransaction,
   repeats: Map<string, number>,
 ): ImportedEntry {
-  const kind = kindOf(it);
-  const references = findPayInReferences(it.remittance);
+  const { bankReference, bookingDate, remittance } = transaction;
+  const kind = kindOf(transaction);
+  const references = findPayInReferences(remittance);
+
   // Others choose the ids of a credit and of a direct debit. Only the issuer's own transfer, or its return, has its id.
-  const isOwnTransfer = (kind === "debit" || kind === "return") && !it.isDirectDebit;
-  const paymentId = isOwnTransfer ? it.paymentIds.find(holdOfPayment) : undefined;
-  const source = it.bankReference === undefined ? [undefined, statement.id] : [it.bankReference, it.detail];
-  const { value, currency } = it.amount;
-  const content = JSON.stringify([source, kind, `${value}`, currency, it.bookingDate, references, paymentId]);
+  const isOwnTransfer = (kind === "debit" || kind === "return") && !transaction.isDirectDebit;
+  const paymentId = isOwnTransfer ? transaction.paymentIds.find(holdOfPayment) : undefined;
+
+  const source =
+    bankReference === undefined ? [undefined, statement.id] : [bankReference, transaction.detail];
+  const { value, currency } = transaction.amount;
+  const content = JSON.stringify([source, kind, `${value}`, currency, bookingDate, references, paymentId]);
   const repeat = repeats.get(content) ?? 0;
   repeats.set(content, repeat + 1);
   const id = digestOf("entry", account.iban, content, repeat);
-  const byReference = it.bankReference === undefined ? id : digestOf("credit", account.iban, ...source);
-  const amount = minorUnitsOf(it.amount, account);
-  const exact = `${value}`
-    .padStart(BANK_DECIMALS + 1, "0")
-    .replace(new RegExp(`.{${BANK_DECIMALS}}$`), ".$&");
+  const byReference = bankReference === undefined ? id : digestOf("credit", account.iban, ...source);
+
+  const amount = minorUnitsOf(transaction.amount, account);
   return {
     id,
     // A withdrawal can come back only once, whatever references the bank uses.
     creditId: kind === "return" && paymentId !== undefined ? digestOf("return", paymentId) : byReference,
     kind,
     amount,
-    shownAmount:
-      amount === undefined ? `${exact.replace(/\.?0+$/, "")} ${currency}` : formatMoney(amount, account),
-    bookingDate: it.bookingDate,
-    bankReference: it.bankReference,
-    details: it.details,
+    shownAmount: amount === undefined ? formatBankAmount(transaction.amount) : formatMoney(amount, account),
+    bookingDate,
+    bankReference,
+    details: transaction.details,
     reference: references.length === 1 ? references[0] : undefined,
     hold: paymentId === undefined ? undefined : holdOfPayment(paymentId),
-    reason: amount === undefined ? "amount" : reasonOf(it, references.length, paymentId !== undefined),
-    partyName: it.partyName,
-    partyAccount: it.partyAccount,
-    remittance: it.remittance.join(" ") || undefined,
+    reason:
+      amount === undefined ? "amount" : reasonOf(transaction, references.length, paymentId !== undefined),
+    partyName: transaction.partyName,
+    partyAccount: transaction.partyAccount,
+    remittance: remittance.join(" ") || undefined,
   };
 }
 
@@ -122,16 +131,19 @@ function importStatement(
   if (isFinal && closingBalance !== undefined && balance !== undefined) {
     store.recordBalance(balance, closingBalance.date, sequence);
   }
+
   const booked = new Map<string, number>();
   const pending = new Map<string, number>();
-  return transactions.flatMap((it) => {
-    if (it.amount.value === 0n) return [];
-    const entry = entryOf(account, statement, it, it.isBooked ? booked : pending);
+  return transactions.flatMap((transaction) => {
+    if (transaction.amount.value === 0n) return [];
+
+    const entry = entryOf(account, statement, transaction, transaction.isBooked ? booked : pending);
     const { id, creditId, kind, reference, amount, hold, partyAccount = "" } = entry;
-    if (!isFinal || !it.isBooked) {
+    if (!isFinal || !transaction.isBooked) {
       const isShown = kind === "credit" && reference !== undefined && amount !== undefined;
       return isShown ? [store.addNotice(creditId, reference, amount)] : [];
     }
+
     const isNew = store.add(entry);
     const isOwn = reference === undefined && hold === undefined && account.ownAccounts.includes(partyAccount);
     if (isNew && isOwn) store.settle(id, "dismissed");

@@ -34,10 +34,12 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
   if (decimals > BANK_DECIMALS) {
     throw new InputError(`${code} has ${decimals} decimals, but banks accept at most ${BANK_DECIMALS}`, "");
   }
+
   createDirectory(settings.inbox);
   const store = new BankStore(db, code);
   const entry = new URL("./bank-pool-worker.ts", import.meta.url);
   const pool = new WorkerPool<BankJobs>(entry, BANK_FILE_LIMITS, client.signal);
+
   return {
     account: { ...settings, code, decimals },
     issuer,

@@ -17,11 +17,13 @@ export async function reconcile(ledger: Pick<IssuerLedger, "get">, store: BankSt
   const queued = store.entries("new");
   const inReview = store.entries("review");
   const { balance } = store;
+
   const creditsNotMinted = total(
     [...queued, ...inReview],
     (it) => it.kind === "credit" || it.kind === "return",
   );
   const debitsNotBurned = total(queued, (it) => it.kind === "debit" && it.hold !== undefined);
+
   return {
     amounts: {
       bankBalance: balance?.amount,

@@ -30,6 +30,7 @@ export function requireBankSettings(config: ConfigSection): BankSettings {
   const required = (key: string, expected: string, parse: (text: string) => string | undefined) =>
     config.parsed(key, expected, parse) ?? config.missing(key);
   const path = (key: string) => config.path(key) ?? config.missing(key);
+
   const settings = {
     currency: required("currency", "a currency code", (it) => (isCurrencyCode(it) ? it : undefined)),
     iban: required("iban", "an IBAN with valid check digits", parseIban),
@@ -47,6 +48,7 @@ export function requireBankSettings(config: ConfigSection): BankSettings {
     ),
     testBank: config.url("test-bank"),
   };
+
   const { inbox, outbox, archive } = settings;
   if (inbox === outbox || inbox === archive || outbox === archive) {
     config.fail("outbox", "inbox, outbox and archive must be different directories");

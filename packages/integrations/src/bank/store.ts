@@ -134,6 +134,7 @@ export class BankStore {
   /** Returns false if the entry is known. */
   add(entry: ImportedEntry): boolean {
     const { id, creditId, kind, amount, bankReference, details, reference } = entry;
+
     // Two statements that split one entry differently would mint the same money under different indexes.
     const isSplitDifferently = this.exists("bank_reference = ? AND kind = ? AND details <> ?", [
       bankReference ?? null,
@@ -141,25 +142,29 @@ export class BankStore {
       details,
     ]);
     const reason = kind === "credit" && isSplitDifferently ? "reference-reused" : entry.reason;
+
     const values = [
-      ...[
-        id,
-        creditId,
-        kind,
-        amount,
-        entry.shownAmount,
-        entry.bookingDate,
-        bankReference,
-        details,
-        reference,
-      ],
-      ...[entry.hold, reason, entry.partyName, entry.partyAccount, entry.remittance],
+      id,
+      creditId,
+      kind,
+      amount,
+      entry.shownAmount,
+      entry.bookingDate,
+      bankReference,
+      details,
+      reference,
+      entry.hold,
+      reason,
+      entry.partyName,
+      entry.partyAccount,
+      entry.remittance,
     ];
     const added = this.db.run(
       `INSERT OR IGNORE INTO bank_entries (id, credit_id, kind, amount, shown_amount, booking_date, bank_reference,
         details, reference, hold, reason, party_name, party_account, remittance) VALUES (${values.map(() => "?")})`,
       values.map((it) => it ?? null),
     );
+
     // Some banks give a notification another reference than the statement.
     if (added > 0 && kind === "credit") {
       this.db.run(

@@ -56,16 +56,22 @@ export function relock(hold: Id<"hold">) {
 
 async function lockWithdrawal(bank: Bank, { hold, account, status }: Withdrawal, payout: Digest) {
   const { ledger, outbox, withdrawals } = bank;
-  if (status === "sent") await ledger.submit([relock(hold)]);
-  // BK-9: a refund would let the holder repeat this at the issuer's cost. The holder has paid for the expiry.
-  else if (withdrawals.payout(account, payout) === undefined) withdrawals.postpone(hold, ledger.now());
-  else if (await isFrozen(bank, account)) await refund(bank, hold, undefined, "the balance is frozen");
-  else await ledger.submit([op("currency.lock", { hold, lock: outbox.reserve(hold) })]);
+  if (status === "sent") {
+    await ledger.submit([relock(hold)]);
+  } else if (withdrawals.payout(account, payout) === undefined) {
+    // BK-9: a refund would let the holder repeat this at the issuer's cost. The holder has paid for the expiry.
+    withdrawals.postpone(hold, ledger.now());
+  } else if (await isFrozen(bank, account)) {
+    await refund(bank, hold, undefined, "the balance is frozen");
+  } else {
+    await ledger.submit([op("currency.lock", { hold, lock: outbox.reserve(hold) })]);
+  }
 }
 
 export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Promise<void> {
   const { account, outbox, withdrawals } = bank;
   const id = withdrawal.hold;
+
   let hold = await readWithdrawal(bank, id);
   if (hold !== undefined && hold.lock === undefined) {
     await lockWithdrawal(bank, withdrawal, hold.payout);
@@ -73,6 +79,7 @@ export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Pro
   }
   // It is postponed, the event that ended it is still to come, or the node is behind.
   if (hold?.lock === undefined) return;
+
   const { payer, payout, left, lock } = hold;
   if (outbox.isReserved(id, lock.id)) {
     const creditor = withdrawals.payout(payer, payout);
@@ -81,6 +88,7 @@ export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Pro
     // BK-8: no refund here. If it executed late, after an unfreeze had released the file, it would pay twice.
     if (await isFrozen(bank, payer)) return withdrawals.postpone(id, bank.ledger.now());
     await requireNotPaused(bank.ledger, bank.store);
+
     const xml = creditTransferXml({
       id: paymentIdOf(id),
       createdAt: new Date(),
@@ -93,6 +101,7 @@ export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Pro
     outbox.release(id, lock.id, xml);
     bank.log.info(`Wrote the payment ${paymentIdOf(id)} to the outbox.`);
   }
+
   outbox.removeMarkers(id);
   bank.store.db.transaction(() => {
     withdrawals.setStatus(id, "sent");

@@ -39,11 +39,13 @@ export class BankWorker {
     const { store, withdrawals, ledger } = bank;
     await importInbox(bank);
     if (withdrawals.removeUnusedPayouts() > 0) store.db.eraseDeleted();
+
     const { lastRow } = store;
     const requested = withdrawals.unprocessed(ledger.now());
     const entries = store.entries("new");
     if (requested.length + entries.length === 0) return;
     await requireNotPaused(ledger, store);
+
     const refusals: TransactionError[] = [];
     const keepRefusal = (error: unknown): void => {
       if (!(error instanceof TransactionError)) throw error;
@@ -51,16 +53,18 @@ export class BankWorker {
     };
     const processor = new EntryProcessor(bank);
     const { urgent, others } = await this.prioritise(processor, requested, entries);
-    const process = (it: Entry | Withdrawal) =>
-      "kind" in it ? this.processEntry(processor, it) : processWithdrawal(bank, it);
-    for (const it of urgent) await process(it).catch(keepRefusal);
-    for (const it of others) {
+    const process = (item: Entry | Withdrawal) =>
+      "kind" in item ? this.processEntry(processor, item) : processWithdrawal(bank, item);
+
+    for (const item of urgent) await process(item).catch(keepRefusal);
+    for (const item of others) {
       if (!(await hasSpareBudget(bank))) break;
-      await process(it).catch(keepRefusal);
+      await process(item).catch(keepRefusal);
       // A new entry may be a deposit, which the next pass handles first.
       await importInbox(bank);
       if (store.lastRow > lastRow) break;
     }
+
     store.db.eraseDeleted();
     if (refusals[0] !== undefined) throw refusals[0];
   }

@@ -90,23 +90,30 @@ export class CaptureWorker {
     else this.commit(anchor, await this.parse(jobs.contentOf(job)), job.file);
   }
 
+  private async download({ file }: Anchor): Promise<string> {
+    const chunks: Uint8Array[] = [];
+    const save = async (bytes: AsyncIterable<Uint8Array>) => {
+      for await (const chunk of bytes) chunks.push(chunk);
+    };
+    await fetchFile(this.server.client, { file, save });
+    return Buffer.concat(chunks).toString();
+  }
+
   private async restore(anchor: Anchor, record: FileRecord): Promise<void> {
     const { client, db, log } = this.server;
     const { jobs } = this.repository;
     const file = idToText("file", anchor.file);
-    if (!this.settings.trustedKeys.some((it) => isSignedBy(client, record, it))) {
+
+    const isTrusted = this.settings.trustedKeys.some((it) => isSignedBy(client, record, it));
+    if (!isTrusted) {
       log.warn(
         `cannot restore the EPCIS capture ${file}: no trusted key has signed it. If your server stored it with another key, add that key to \`epcis.trusted-keys\`. Otherwise remove the file.`,
       );
       return jobs.retryAnchor(anchor, RESTORE_RETRY_MS);
     }
-    const chunks: Uint8Array[] = [];
+
     try {
-      const save = async (bytes: AsyncIterable<Uint8Array>) => {
-        for await (const chunk of bytes) chunks.push(chunk);
-      };
-      await fetchFile(client, { file: anchor.file, save });
-      const capture = await this.parse(Buffer.concat(chunks).toString());
+      const capture = await this.parse(await this.download(anchor));
       db.transaction(() => {
         jobs.add(capture, new Date(Number(record.registeredAt / MILLISECOND)).toISOString());
         jobs.setFile(capture.id, file);

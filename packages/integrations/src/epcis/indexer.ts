@@ -28,12 +28,14 @@ export function indexEvent(
   if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation)) {
     jobs.addAnchor(entry.seq, event.file);
   }
+
   facts.apply(event);
   for (const remaining of new Correction(repository, entry, owner.chainId).apply()) {
     const mapped = toEpcisEvents({ ...entry, event: remaining }, owner.chainId, facts);
     for (const it of mapped) addMappedEvent(repository, it);
     correctable.track(remaining, mapped, facts);
   }
+
   // In public mode, the log also has the shipments of all other companies.
   if (
     isEvent(event, "shipment.despatched") &&

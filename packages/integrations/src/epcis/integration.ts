@@ -1,7 +1,7 @@
 /** The GS1 EPCIS 2.0 repository: ledger events and captured events behind the REST interface. */
 import type { ConfigSection } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
-import type { Integration } from "../server/integration.ts";
+import type { Integration, ServerContext } from "../server/integration.ts";
 import { CaptureJobs } from "./capture-jobs.ts";
 import { captureEndpoints } from "./capture-routes.ts";
 import { CaptureWorker } from "./capture-worker.ts";
@@ -23,6 +23,41 @@ function readTrustedKeys(config: ConfigSection): readonly Uint8Array[] {
   );
 }
 
+async function start(
+  server: ServerContext,
+  isEncrypted: boolean,
+  otherKeys: readonly Uint8Array[],
+): Promise<void> {
+  retainUnindexedEvents(server);
+  const { db } = server;
+  const repository = {
+    store: new EventStore(db),
+    facts: new StoredFacts(db),
+    correctable: new CorrectableEvents(db),
+    jobs: new CaptureJobs(db),
+    packing: new PackingQueue(db),
+  };
+  const context = withPool(server);
+
+  const ownKey = await server.client.publicKey();
+  server.log.info(`The server signs EPCIS captures with the key ${bytesToHex(ownKey)}.`);
+  const worker = new CaptureWorker(context, repository, { isEncrypted, trustedKeys: [ownKey, ...otherKeys] });
+  // The operator may have added the key that a postponed capture needs.
+  repository.jobs.retryAllAnchors();
+
+  addEndpoints(server, [
+    ...queryEndpoints(context),
+    ...namedQueryEndpoints(context),
+    ...captureEndpoints(context, repository),
+  ]);
+
+  server.background("EPCIS index", (signal) => indexLedger(server, repository, signal));
+  server.background("EPCIS packing", (signal) =>
+    repository.packing.run(server, (event) => addMappedEvent(repository, event), signal),
+  );
+  server.background("EPCIS capture", (signal) => worker.run(signal));
+}
+
 export const epcis: Integration = {
   name: "epcis",
   scopes: {
@@ -42,36 +77,9 @@ export const epcis: Integration = {
         "Remove `history: none`, and use a new data directory.",
       );
     }
+
     return async (server) => {
-      if (!isEnabled) return;
-      retainUnindexedEvents(server);
-      const { db } = server;
-      const repository = {
-        store: new EventStore(db),
-        facts: new StoredFacts(db),
-        correctable: new CorrectableEvents(db),
-        jobs: new CaptureJobs(db),
-        packing: new PackingQueue(db),
-      };
-      const context = withPool(server);
-      const ownKey = await server.client.publicKey();
-      server.log.info(`The server signs EPCIS captures with the key ${bytesToHex(ownKey)}.`);
-      const worker = new CaptureWorker(context, repository, {
-        isEncrypted,
-        trustedKeys: [ownKey, ...otherKeys],
-      });
-      // The operator may have added the key that a postponed capture needs.
-      repository.jobs.retryAllAnchors();
-      addEndpoints(server, [
-        ...queryEndpoints(context),
-        ...namedQueryEndpoints(context),
-        ...captureEndpoints(context, repository),
-      ]);
-      server.background("EPCIS index", (signal) => indexLedger(server, repository, signal));
-      server.background("EPCIS packing", (signal) =>
-        repository.packing.run(server, (event) => addMappedEvent(repository, event), signal),
-      );
-      server.background("EPCIS capture", (signal) => worker.run(signal));
+      if (isEnabled) await start(server, isEncrypted, otherKeys);
     };
   },
 };

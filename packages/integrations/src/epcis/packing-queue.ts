@@ -64,24 +64,28 @@ export class PackingQueue {
     const { db } = this;
     const row = db.get("SELECT * FROM epcis_packing WHERE due <= ? ORDER BY due LIMIT 1", [now]);
     if (row === undefined) return false;
+
     const key = String(row["shipment"]);
     const attempts = Number(row["attempts"]) + 1;
     const id = toId("ship", must(hexToBytes(key), "the stored id"));
+
     // The attempt counts before it starts, so that a list that crashes the server is not read for ever.
     const due = now + POLL_MS * 2 ** attempts;
     db.run("UPDATE epcis_packing SET attempts = ?, due = ? WHERE shipment = ?", [attempts, due, key]);
+
     try {
       if (attempts <= ATTEMPTS_MAX) {
         await this.read(server, addEvent, id, JSON.parse(String(row["despatch"])));
       }
     } catch (error) {
       server.client.checkAborted();
-      const willRetry =
-        attempts < ATTEMPTS_MAX && !(error instanceof InputError && error.code === "FILE_MISMATCH");
+      const isMismatch = error instanceof InputError && error.code === "FILE_MISMATCH";
+      const willRetry = attempts < ATTEMPTS_MAX && !isMismatch;
       const next = willRetry ? "will be retried later" : "skipped";
       server.log.warn(`Cannot read the packing list of ${idToText("ship", id)}: ${error} (${next})`);
       if (willRetry) return true;
     }
+
     db.run("DELETE FROM epcis_packing WHERE shipment = ?", [key]);
     return true;
   }

@@ -85,6 +85,7 @@ export class RequestStore {
     const digest = createHash("sha256")
       .update(JSON.stringify([task, body], sortMembers))
       .digest("hex");
+
     return this.shared.transaction(async (sql) => {
       const byKey = "SELECT id, digest FROM requests WHERE caller = ? AND idempotency_key = ?";
       const [first] = await sql.query(byKey, [caller, idempotencyKey]);
@@ -93,12 +94,14 @@ export class RequestStore {
         const detail = `This Idempotency-Key belongs to ${first["id"]}, which has another task or body. Use a new key for a new request.`;
         throw new HttpError(422, "IDEMPOTENCY_KEY_REUSED", detail);
       }
+
       const count = "SELECT count(*) AS size FROM requests WHERE caller = ? AND due_ms IS NOT NULL";
       const [queue = {}] = await sql.query(count, [caller]);
       if (numberIn(queue, "size") >= UNFINISHED_PER_KEY_MAX) {
         const detail = `This API key has ${UNFINISHED_PER_KEY_MAX} unfinished requests. Repeat this one later.`;
         throw new HttpError(429, "QUEUE_FULL", detail);
       }
+
       const id = `req_${randomBytes(ID_BYTES).toString("hex")}`;
       await sql.query(
         `INSERT INTO requests (seq, id, caller, idempotency_key, digest, task, body, created, due_ms)

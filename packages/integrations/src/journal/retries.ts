@@ -22,6 +22,13 @@ const TEMPORARY_REFUSALS = [
   "RESUMING",
   "DAILY_BUDGET",
 ];
+const FINAL_INPUT_ERRORS = [
+  APPROVAL_ENDED,
+  "TERMS_REQUIRED",
+  "TERMS_CHANGED",
+  "WARNING_UNACKNOWLEDGED",
+  KEY_PENDING,
+];
 const INVALID_INPUT: readonly ClientError["code"][] = [
   "OPERATION_INVALID",
   "MEASUREMENT_INVALID",
@@ -40,6 +47,11 @@ function isTemporary(error: unknown): boolean {
   return error instanceof HttpError && error.status === 503;
 }
 
+function isRefusal(error: unknown): boolean {
+  if (error instanceof TransactionError || error instanceof HttpError) return true;
+  return error instanceof InputError && FINAL_INPUT_ERRORS.includes(error.code);
+}
+
 export function resultOfError(
   error: unknown,
   { status, response, created, failures, transactions }: StoredRequest,
@@ -47,19 +59,15 @@ export function resultOfError(
 ): AttemptResult {
   const ageMs = Date.now() - Date.parse(created);
   const dueMs = Date.now() + Math.min(RETRY_MAX_MS, Math.max(RETRY_MIN_MS, Math.round(ageMs * RETRY_SHARE)));
-  const code = error instanceof InputError ? error.code : undefined;
-  if (code === APPROVAL_PENDING) return { status: "awaiting_approval", response: describe(error), dueMs };
+
+  if (error instanceof InputError && error.code === APPROVAL_PENDING) {
+    return { status: "awaiting_approval", response: describe(error), dueMs };
+  }
+
   const hasEffects = transactions.length > 0;
   if (isTemporary(error) && (hasEffects || ageMs < START_WITHIN_MS)) return { status, response, dueMs };
-  const isRefusal =
-    error instanceof TransactionError ||
-    error instanceof HttpError ||
-    code === APPROVAL_ENDED ||
-    code === "TERMS_REQUIRED" ||
-    code === "TERMS_CHANGED" ||
-    code === "WARNING_UNACKNOWLEDGED" ||
-    code === KEY_PENDING;
-  if (isRefusal || !hasEffects) return { status: "failed", response: describe(error) };
+  if (isRefusal(error) || !hasEffects) return { status: "failed", response: describe(error) };
+
   // The task may have done all its work, and then read from a node or an index that lags.
   if (failures < FAILURES_MAX) return { status, response, dueMs, failures: failures + 1 };
   const detail = `The task stopped after some of its transactions had executed. Check them before you send a new request. ${toHttpError(error)?.message ?? "The server's log has the cause."}`;

@@ -15,14 +15,27 @@ function contentOf(contents: readonly Content[]): JsonSchema {
   );
 }
 
+function requestBodyOf({ request, signed }: RouteDescription) {
+  if (request === undefined) return undefined;
+  return {
+    required: true,
+    content: contentOf([request]),
+    ...(signed && {
+      description: "`body` is the binary encoding of a value of the schema `x-signed-body`.",
+      "x-signed-body": jsonSchemaOf(signed.shape),
+    }),
+  };
+}
+
 function entryOf({ method, path: url, access, listener = "private" }: Route, description: RouteDescription) {
-  const { summary, query, request, signed, responses } = description;
+  const { summary, query, responses } = description;
   const path = url.replaceAll(/:(\w+)/g, "{$1}").replace("*", "{path}");
   const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name);
   const declared = Object.entries(responses).map(([status, contents]) => [
     status,
     { description: "", content: contentOf(contents) },
   ]);
+
   const operation = {
     operationId: method.toLowerCase() + pascalCase(path.replaceAll("{", "by-")),
     tags: [`${listener} port`],
@@ -32,14 +45,7 @@ function entryOf({ method, path: url, access, listener = "private" }: Route, des
       ...names.map((name) => ({ name, in: "path", required: true, schema: TEXT })),
       ...parametersOf("query", query),
     ],
-    requestBody: request && {
-      required: true,
-      content: contentOf([request]),
-      ...(signed && {
-        description: "`body` is the binary encoding of a value of the schema `x-signed-body`.",
-        "x-signed-body": jsonSchemaOf(signed.shape),
-      }),
-    },
+    requestBody: requestBodyOf(description),
     responses: { ...PROBLEM_RESPONSES, ...Object.fromEntries(declared) },
   };
   return { method, path, operation };

@@ -66,6 +66,7 @@ export class Resolver {
   addRoutes(): void {
     const { server } = this;
     const { publicUrl, nodeUrl } = server.settings;
+
     addPublicRoute(server, "/00/*", LINK, (call) => this.resolveSscc(call));
     addPublicRoute(server, "/01/*", LINK, (call) => this.resolve(call));
     addPublicRoute(server, "/.well-known/gs1resolver", RESOLVER, () => ({
@@ -76,6 +77,7 @@ export class Resolver {
       linkTypeDefaultCanBeLinkset: false,
       jsonLdContextLocation: LINKSET_CONTEXT,
     }));
+
     // With this route, one address serves the labels of units with and without a GTIN.
     addPublicRoute(server, "/p/:id", PASSPORT, (call) => {
       const id = call.param("id");

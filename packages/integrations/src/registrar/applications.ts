@@ -123,19 +123,26 @@ export class Applications {
   private async store({ confirmation, details, passkey }: Application, key: Uint8Array): Promise<Person> {
     const { server, people, codes, passkeys, settings } = this.registrar;
     const person = { key, account: undefined, email: confirmation.email, details, receivedAtMs: Date.now() };
+
     this.checkCode(confirmation);
     if (details.kind === "customer" && !settings.admitsCustomers) {
       throw new HttpError(403, "NOT_PERMITTED", "This registrar admits no customers. Choose another one.");
     }
+
     const binding = firstKeyBinding(profileOf(person), server.organisation);
     const message = possessionDigest(server.client.light.chain, "participant", key, binding);
-    if (
-      !portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: details.proof })
-    ) {
+    const isProven = portableVerifier.verify({
+      algorithm: "ed25519",
+      publicKey: key,
+      message,
+      signature: details.proof,
+    });
+    if (!isProven) {
       throw new HttpError(400, "POSSESSION_UNPROVEN", "The key has not signed these details.");
     }
     const verified = passkey && (await passkeys.verifyNew(passkey, key));
     const isRegistered = (await server.client.get(keys, key)) !== undefined;
+
     // Another request can have used the code, the address or the key in the meantime.
     this.checkCode(confirmation);
     const replaced = people.findByEmail(person.email);
@@ -145,6 +152,7 @@ export class Applications {
     if (people.waiting(details.kind).length >= APPLICATIONS_MAX) {
       throw new HttpError(503, "BUSY", "Too many applications are waiting. Try again later.");
     }
+
     people.db.transaction(() => {
       if (replaced !== undefined) people.remove({ key: replaced.key });
       codes.spend(confirmation);

@@ -48,26 +48,8 @@ export class EmailCodes {
   ): EmailConfirmation {
     const mailbox = mailboxOf(email);
     const client = digestOf(networkOf(from.ip));
-    const count = (sinceMs: number, condition: string, ...values: readonly Buffer[]) =>
-      Number(
-        this.db.get(`SELECT count(*) AS n FROM email_codes WHERE sent_at > ? AND ${condition}`, [
-          sinceMs,
-          ...values,
-        ])?.["n"],
-      );
-    if (
-      count(nowMs - HOUR_MS, "client = ?", client) >= from.max ||
-      count(nowMs - HOUR_MS, "true") >= CODES_PER_HOUR_MAX
-    ) {
-      throw new HttpError(429, "RATE_LIMITED", "Too many codes were requested. Try again in an hour.");
-    }
-    if (count(nowMs - DAY_MS, "mailbox = ?", mailbox) >= CODES_PER_MAILBOX_PER_DAY) {
-      throw new HttpError(
-        429,
-        "RATE_LIMITED",
-        "Too many codes were sent to this address. Try again tomorrow.",
-      );
-    }
+    this.checkRateLimits(mailbox, client, from.max, nowMs);
+
     const ticket = Uint8Array.from(randomBytes(TICKET_BYTES));
     const code = `${randomInt(10 ** CODE_DIGITS)}`.padStart(CODE_DIGITS, "0");
     const row = [
@@ -81,6 +63,29 @@ export class EmailCodes {
     ];
     this.db.run("INSERT INTO email_codes VALUES (?, ?, ?, ?, ?, ?, ?)", row);
     return { email, ticket, code };
+  }
+
+  private checkRateLimits(mailbox: Buffer, client: Buffer, clientMax: number, nowMs: number): void {
+    const hourAgo = nowMs - HOUR_MS;
+    const isHourlyLimitReached =
+      this.countSent(hourAgo, "client = ?", client) >= clientMax ||
+      this.countSent(hourAgo, "true") >= CODES_PER_HOUR_MAX;
+    if (isHourlyLimitReached) {
+      throw new HttpError(429, "RATE_LIMITED", "Too many codes were requested. Try again in an hour.");
+    }
+
+    if (this.countSent(nowMs - DAY_MS, "mailbox = ?", mailbox) >= CODES_PER_MAILBOX_PER_DAY) {
+      throw new HttpError(
+        429,
+        "RATE_LIMITED",
+        "Too many codes were sent to this address. Try again tomorrow.",
+      );
+    }
+  }
+
+  private countSent(sinceMs: number, condition: string, ...values: readonly Buffer[]): number {
+    const query = `SELECT count(*) AS n FROM email_codes WHERE sent_at > ? AND ${condition}`;
+    return Number(this.db.get(query, [sinceMs, ...values])?.["n"]);
   }
 
   /** Throws unless the code is valid. Do not call it in a transaction, whose rollback would undo the count. */

@@ -32,6 +32,7 @@ export class Passkeys {
       import("@simplewebauthn/server"),
       import("@simplewebauthn/server/helpers"),
     ]);
+
     const verify = async () => {
       // Checking a certificate chain would make the server fetch revocation lists from addresses that the caller chose.
       const attestation = decodeAttestationObject(
@@ -40,14 +41,18 @@ export class Passkeys {
       const isSelfAttested =
         attestation.get("fmt") === "packed" && attestation.get("attStmt").get("x5c") === undefined;
       if (attestation.get("fmt") !== "none" && !isSelfAttested) return undefined;
+
       const expectedChallenge = Buffer.from(key).toString("base64url");
       const json = credentialJson(wrapped.credential, response);
       return await verifyRegistrationResponse({ ...this.expected, expectedChallenge, response: json });
     };
-    const credential = (await verify().catch(() => undefined))?.registrationInfo?.credential;
+
+    const verification = await verify().catch(() => undefined);
+    const credential = verification?.registrationInfo?.credential;
     if (credential?.id === wrapped.credential && wrapped.publicKey === bytesToHex(key)) {
       return { wrapped, verificationKey: credential.publicKey, counter: credential.counter };
     }
+
     const origins = this.expected.expectedOrigin.join(", ");
     throw new HttpError(400, "PASSKEY_INVALID", `The passkey is not valid here. Create it at ${origins}.`);
   }
@@ -77,6 +82,7 @@ export class Passkeys {
         response: credentialJson(id, response),
         credential: { id, publicKey: Uint8Array.from(stored.verificationKey), counter: stored.counter },
       }).catch(() => undefined));
+
     // An unknown passkey and a wrong signature get the same response.
     if (stored === undefined || result?.verified !== true) {
       throw new HttpError(
@@ -85,6 +91,7 @@ export class Passkeys {
         "This passkey has no account here. If you erased your personal data, sign in with your backup file.",
       );
     }
+
     this.people.setCounter(id, result.authenticationInfo.newCounter);
     return stored;
   }

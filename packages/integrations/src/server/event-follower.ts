@@ -35,6 +35,7 @@ export async function followEvents({
     onWithheld,
     light: NATIVE_CRYPTO,
   });
+
   let batch: FeedEvent[] = [];
   for (;;) {
     const next = feed.next();
@@ -46,6 +47,7 @@ export async function followEvents({
       log.append(batch);
       batch = [];
     }
+
     const { value } = await next;
     if (value === undefined) return;
     batch.push(value);

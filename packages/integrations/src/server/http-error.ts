@@ -54,6 +54,7 @@ const INPUT_ERROR_STATUSES = new Map([
 /** Returns undefined for an internal error. */
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
+
   // The scheduler rejects a request whose turn does not come in time.
   if (error instanceof Problem) {
     return new HttpError(
@@ -62,6 +63,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
       `${error.detail} Repeat it, and send fewer requests at once.`,
     );
   }
+
   if (error instanceof ApiError) return fromNodeError(error);
   // The message is left out, because it has the node's address, which may be internal.
   if (error instanceof ClientError) {
@@ -71,6 +73,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
       `Cannot read the ledger (${error.code}). Try again later.`,
     );
   }
+
   if (error instanceof InputError) {
     return new HttpError(
       INPUT_ERROR_STATUSES.get(error.code) ?? 400,
@@ -78,6 +81,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
       `${error.message}. ${error.advice}`,
     );
   }
+
   // Fastify reports malformed and oversized requests with a status.
   if (error instanceof Error && "statusCode" in error && Number(error.statusCode) < 500) {
     return new HttpError(Number(error.statusCode), "REQUEST_INVALID", error.message);

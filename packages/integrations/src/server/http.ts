@@ -183,16 +183,20 @@ export class HttpServer {
       frameworkErrors: (error, _, reply) => this.sendError(reply.headers(SECURITY_HEADERS), error),
       routerOptions: { maxParamLength: PATH_PARAMETER_MAX, ignoreTrailingSlash: true },
     });
+
     app.removeAllContentTypeParsers();
     app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
+
     app.addHook("onRequest", async (request, reply) => {
       reply.headers(SECURITY_HEADERS);
       this.keys.set(request, await this.findKey(request));
+
       const bodyBytes = Math.min(
         Number(request.headers["content-length"] ?? 0),
         request.routeOptions.bodyLimit,
       );
       await this.turns.admit(this.callerOf(request), bodyBytes);
+
       const file = this.webFileOf(request);
       const response = file === undefined ? undefined : await this.webApp?.respond(file, request);
       return response && reply.headers(response.headers).send(response.body);
@@ -202,20 +206,20 @@ export class HttpServer {
       done();
     });
     app.addHook("preClose", async () => listener.connections.closeAll());
+
     app.setErrorHandler((error, _, reply) => this.sendError(reply, error));
     app.setNotFoundHandler(({ method }, reply) =>
-      this.sendError(
-        reply,
-        settings.isSecondary
-          ? new HttpError(
-              421,
-              "PRIMARY_ONLY",
-              `This secondary replica has no such ${method} route. Check the path, or send the request to the primary replica.${notFoundHint}`,
-            )
-          : new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.${notFoundHint}`),
-      ),
+      this.sendError(reply, this.noSuchRoute(method, notFoundHint)),
     );
     return { app, listener };
+  }
+
+  private noSuchRoute(method: string, hint: string): HttpError {
+    if (this.options.settings.isSecondary) {
+      const detail = `This secondary replica has no such ${method} route. Check the path, or send the request to the primary replica.${hint}`;
+      return new HttpError(421, "PRIMARY_ONLY", detail);
+    }
+    return new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.${hint}`);
   }
 
   private addTo({ app }: Port, route: Route): void {

@@ -88,14 +88,20 @@ async function addCore(context: ServerContext, background: Background, head: num
   const owner = `${idToText("acct", organisation)} on ${client.chainId}`;
   const wanted = settings.history === "all" ? "0.0" : `${head + 1}.0`;
   const start = claimDatabase(db, owner, wanted, settings.dataDirectory);
-  const onDisconnect = (cause: unknown) => background.report(EVENTS_TASK, cause);
   await requireOwner(shared, owner);
+
   if (!settings.isSecondary) {
     await requirePrimary(shared, db);
+    const onDisconnect = (cause: unknown) => background.report(EVENTS_TASK, cause);
     context.background(EVENTS_TASK, (signal) =>
       followEvents({ client, log: events, start, signal, onDisconnect }),
     );
   }
+
+  addHealthRoute(context, background);
+}
+
+function addHealthRoute(context: ServerContext, background: Background): void {
   const isKeyExpiring = watchExpiry(context);
   context.route({
     method: "GET",

@@ -147,15 +147,18 @@ export function readSettings(config: ConfigSection, defaults: SettingDefaults): 
   const isEncrypted = tls !== undefined || trustedProxies.length > 0;
   const host = readHost(config, "host", isEncrypted);
   const privateHost = readHost(config, "private-host", isEncrypted);
+
   const port = config.integer("port", 1, PORT_MAX - 1) ?? DEFAULT_PORT;
   const privatePort = config.integer("private-port", 1, PORT_MAX) ?? port + 1;
   if (privatePort === port) {
     config.fail("private-port", `${port} is also the public port`, "Choose another port.");
   }
+
   const publicUrl = readOrigin(config, "public-url");
   if (!isLoopback(host) && publicUrl === undefined) {
     config.missing("public-url", "Set it to the address at which other people reach this server.");
   }
+
   return {
     host,
     port,

@@ -2,6 +2,7 @@
 import { inputErrorFrom } from "@touchmark/client";
 import { postgresSql, type Sql, sqliteSql } from "@touchmark/client/native";
 import pLimit from "p-limit";
+import type { Pool as PostgresPool } from "pg";
 import { Database } from "./database.ts";
 import { HttpError } from "./http-error.ts";
 import type { ServerSettings } from "./settings.ts";
@@ -57,7 +58,7 @@ function openSqlite(directory: string): SharedDatabase {
   };
 }
 
-async function openPostgres(connectionString: string): Promise<SharedDatabase> {
+async function connectToPostgres(connectionString: string): Promise<PostgresPool> {
   const { Pool } = await import("pg");
   const pool = new Pool({
     connectionString,
@@ -70,27 +71,36 @@ async function openPostgres(connectionString: string): Promise<SharedDatabase> {
   });
   // Without listeners, a lost connection would crash the process. The next statement reports the loss.
   pool.on("error", () => undefined).on("connect", (it) => it.on("error", () => undefined));
+
   await pool.query("SELECT 1").catch((cause: Error) => {
     throw inputErrorFrom(cause, `cannot connect to PostgreSQL: ${cause.message}`, "Check database-url.");
   });
+  return pool;
+}
+
+async function transactOnPostgres<T>(pool: PostgresPool, change: (sql: Sql) => Promise<T>): Promise<T> {
+  const connection = await pool.connect().catch(unavailable);
+
+  // After a timeout, the connection may still be in the transaction.
+  let isBroken = false;
+  const query = (text: string, values: unknown[]) =>
+    connection.query(text, values).catch((cause: unknown) => {
+      isBroken = true;
+      return unavailable(cause);
+    });
+
   // A stricter isolation level would take its snapshot before it has the lock.
   const begin = `BEGIN ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(${TRANSACTION_LOCK})`;
+  return await transact(postgresSql({ query }), begin, change).finally(() => connection.release(isBroken));
+}
+
+async function openPostgres(connectionString: string): Promise<SharedDatabase> {
+  const pool = await connectToPostgres(connectionString);
+
   // Only one connection waits for the lock, so a paused replica delays the others only once.
   const inTurn = pLimit(1);
   const transaction: SharedDatabase["transaction"] = (change) =>
-    inTurn(async () => {
-      const connection = await pool.connect().catch(unavailable);
-      // After a timeout, the connection may still be in the transaction.
-      let isBroken = false;
-      const query = (text: string, values: unknown[]) =>
-        connection.query(text, values).catch((cause: unknown) => {
-          isBroken = true;
-          return unavailable(cause);
-        });
-      return await transact(postgresSql({ query }), begin, change).finally(() =>
-        connection.release(isBroken),
-      );
-    });
+    inTurn(() => transactOnPostgres(pool, change));
   return {
     ...withHttpErrors(postgresSql(pool)),
     transaction,

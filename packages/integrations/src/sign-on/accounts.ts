@@ -59,6 +59,7 @@ type GroupTerms = Pick<StaffTerms, "roles" | "limit"> & { readonly name: string 
 async function readBounds({ client, organisation }: ServerContext, { groups }: SignOnSettings) {
   const own = await client.get(keys, await client.publicKey());
   const member = own?.kind === "device" ? await staffMember(client, organisation, own.id) : undefined;
+
   const refuse = (problem: string): never => {
     throw new InputError(
       problem,
@@ -71,11 +72,13 @@ async function readBounds({ client, organisation }: ServerContext, { groups }: S
     term,
   } = member?.staff.administers ?? refuse("sign-on needs a server key with the role administrator");
   const format = cap && (await client.currency(cap.currency));
+
   const terms = groups.map(({ name, roles, limit }): GroupTerms => {
     const denied = roles.find((it) => !allowed.includes(it));
     if (denied !== undefined) {
       refuse(`the group ${name} has the role ${denied}, which this server may not grant`);
     }
+
     if (limit === undefined) return { name, roles, limit };
     if (format === undefined) {
       return refuse(`the group ${name} has a limit, but this server has no spending cap`);

@@ -44,15 +44,18 @@ async function finish(
   if ((await store.device(key)) !== undefined) {
     throw new HttpError(409, "SIGN_ON_USED", "This sign-in has already been used. Sign in again.");
   }
+
   const { subject, signOnId, name, groups, refreshToken } = await provider.redeem(key, query);
   const terms = accounts.termsOf(groups);
   if (terms === undefined) {
     log.info(`Refused ${name}, because none of these groups is mapped: ${JSON.stringify(groups)}.`);
     throw new HttpError(403, "NO_GROUP", NO_GROUP);
   }
+
   const person = accounts.personOf(subject);
   return await store.withPerson(person, "signIn", async (known) => {
     call.liftLimits();
+
     // A renewal shares a transaction with others, so it costs far less than a new key.
     const renewed = known && previous && (await accounts.renew(known, terms, { key: previous, until }));
     const kept = renewed === undefined ? undefined : previous;
@@ -62,6 +65,7 @@ async function finish(
     const account =
       known ??
       (await accounts.create(signOnId, terms, { key, until }, proof, (it) => store.saveAccount(person, it)));
+
     await store.saveName(account, name);
     await store.addDevice(kept ?? key, person, refreshToken);
     log.info(`${name} (${subject}) signed in as ${idToText("acct", account)}: ${terms.roles.join(", ")}.`);
@@ -123,13 +127,9 @@ async function isColleague(
   return equalBytes(reader, signOn.organisation) || (await signOn.accounts.member(reader)) !== undefined;
 }
 
-export async function startSignOn(server: ServerContext, settings: SignOnSettings): Promise<void> {
-  const provider = new Provider(settings, server.settings.publicUrl + SIGN_ON_RETURN_PATH, server.log);
-  const store = await SignOnStore.open(server.shared);
-  const accounts = await Accounts.open(server, settings);
-  const own = await server.client.get(keys, await server.client.publicKey());
-  if (own?.kind === "device") await store.saveName(own.id, "Integration server");
-  const signOn = { ...server, provider, store, accounts };
+function addRoutes(server: ServerContext, signOn: SignOn): void {
+  const { provider, store, accounts } = signOn;
+
   addSignedRoute(server, SIGN_ON_ROUTES.start, async (_, key) => ({ url: await provider.signInUrl(key) }));
   addSignedRoute(server, SIGN_ON_ROUTES.finish, (request, key, call) => finish(signOn, request, key, call));
   addSignedRoute(server, SIGN_ON_ROUTES.renew, (_, key, call) => renew(signOn, key, call));
@@ -137,6 +137,7 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
     await endDevice(signOn, key);
     return { url: await provider.signOutUrl() };
   });
+
   addSignedRoute(server, SIGN_ON_ROUTES.names, async (request, key, call) => {
     const device = await store.device(key);
     if (device !== undefined && Date.now() - device.confirmedMs < ACCESS_MS) {
@@ -146,6 +147,7 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
     }
     return { people: await store.names(request.accounts) };
   });
+
   addSignedRoute(server, SIGN_ON_ROUTES.partnerKey, async ({ recipient }, key) => {
     if ((await store.device(key)) === undefined || !(await accounts.isCurrentDevice(key))) {
       throw new HttpError(403, "NOT_PERMITTED", "Only staff who are signed in may read the partners' names.");
@@ -155,6 +157,17 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
       copy: await partnerKeyFor(server.client, recipient),
     };
   });
+}
+
+export async function startSignOn(server: ServerContext, settings: SignOnSettings): Promise<void> {
+  const provider = new Provider(settings, server.settings.publicUrl + SIGN_ON_RETURN_PATH, server.log);
+  const store = await SignOnStore.open(server.shared);
+  const accounts = await Accounts.open(server, settings);
+
+  const own = await server.client.get(keys, await server.client.publicKey());
+  if (own?.kind === "device") await store.saveName(own.id, "Integration server");
+
+  addRoutes(server, { ...server, provider, store, accounts });
   server.background("sign-on renewals", async (signal) => {
     while (!signal.aborted) {
       await accounts.sendRenewals();

@@ -94,14 +94,8 @@ async function refuseTask({ param }: Call): Promise<never> {
   throw new HttpError(404, "TASK_NOT_SERVED", detail);
 }
 
-async function start(server: ServerContext): Promise<void> {
-  const uploads = await Uploads.open(server.shared);
-  const pool = filePool(server.client.signal);
-  const files = { uploads, parsersOf: workerParsers(pool) };
-  const performImport = importsInWorkers(uploads, server.client.signal);
-  const performTask: PerformTask = (client, call) =>
-    isImport(call.task) ? performImport(client, call) : perform(client, files, call);
-  const requests = await Requests.start(server, {
+function startRequests(server: ServerContext, performTask: PerformTask) {
+  return Requests.start(server, {
     async perform(client, request) {
       const task = must(await findTask(request.task), "the request's task");
       const response = await performTask(client, { ...request, task });
@@ -115,6 +109,7 @@ async function start(server: ServerContext): Promise<void> {
           approval: must(error.fix?.record, "the approval's id"),
         };
       }
+
       const known = taskProblem(error, body);
       if (known === undefined) {
         server.log.warn(`${id} failed: ${error instanceof Error ? error.stack : error}`);
@@ -122,24 +117,13 @@ async function start(server: ServerContext): Promise<void> {
       return { ...problemOf(known), request: id, transactions };
     },
   });
-  const operations = [
-    requestOperation(requests, ANY_WRITE_SCOPE),
-    ...uploadOperations(uploads, ANY_WRITE_SCOPE),
-    ...(await servedReads(server.settings.nodeUrl, pool)),
-  ];
-  const dryRuns = new ConcurrencyLimit("dry runs");
-  for (const [domain, declaration] of Object.entries(DOMAINS)) {
-    for (const task of await loadTasks(declaration)) {
-      if (task.localReason === undefined) {
-        operations.push(taskOperation({ server, requests, performTask, dryRuns }, domain, task));
-      }
-    }
-  }
-  const domains = new DisabledDomains(server.client);
-  for (const it of operations) server.route(routeOf(it, domains));
-  const description = { summary: "Explains why there is no such route", responses: {} };
-  server.route({ method: "POST", path: "/v1/tasks/*", access: "anonymous", description, handle: refuseTask });
-  server.route({ method: "GET", path: "/v1/reads/*", access: "anonymous", description, handle: refuseRead });
+}
+
+function addDocumentRoute(
+  server: ServerContext,
+  operations: readonly Operation[],
+  domains: DisabledDomains,
+): void {
   let document: { readonly key: string; readonly text: string } | undefined;
   server.route({
     method: "GET",
@@ -160,6 +144,38 @@ async function start(server: ServerContext): Promise<void> {
       return document.text;
     },
   });
+}
+
+async function start(server: ServerContext): Promise<void> {
+  const uploads = await Uploads.open(server.shared);
+  const pool = filePool(server.client.signal);
+  const files = { uploads, parsersOf: workerParsers(pool) };
+  const performImport = importsInWorkers(uploads, server.client.signal);
+  const performTask: PerformTask = (client, call) =>
+    isImport(call.task) ? performImport(client, call) : perform(client, files, call);
+  const requests = await startRequests(server, performTask);
+
+  const operations = [
+    requestOperation(requests, ANY_WRITE_SCOPE),
+    ...uploadOperations(uploads, ANY_WRITE_SCOPE),
+    ...(await servedReads(server.settings.nodeUrl, pool)),
+  ];
+  const dryRuns = new ConcurrencyLimit("dry runs");
+  for (const [domain, declaration] of Object.entries(DOMAINS)) {
+    for (const task of await loadTasks(declaration)) {
+      if (task.localReason === undefined) {
+        operations.push(taskOperation({ server, requests, performTask, dryRuns }, domain, task));
+      }
+    }
+  }
+
+  const domains = new DisabledDomains(server.client);
+  for (const operation of operations) server.route(routeOf(operation, domains));
+
+  const description = { summary: "Explains why there is no such route", responses: {} };
+  server.route({ method: "POST", path: "/v1/tasks/*", access: "anonymous", description, handle: refuseTask });
+  server.route({ method: "GET", path: "/v1/reads/*", access: "anonymous", description, handle: refuseRead });
+  addDocumentRoute(server, operations, domains);
 }
 
 export const tasks: Integration = {

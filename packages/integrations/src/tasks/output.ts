@@ -142,6 +142,17 @@ async function linkedCurrency(json: Untyped, context: Context): Promise<string |
   return undefined;
 }
 
+function fieldOutput(name: string, shape: Shape, title: string, hasCurrency: boolean) {
+  // A payment's amount has a sign, so it is not an `Amount`.
+  const isMoney = hasCurrency && name === "amount" && shape.kind === "integer" && shape.min < 0;
+  // A list and a single read share the schema of their record.
+  const inner = name === "record" ? title.replace(/PageItems$|Response$/, "") : title;
+  const usual = isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency);
+
+  const isDigits = usual.schema["type"] === "integer" && (isQuantityName(name) || name === "next");
+  return isDigits ? DIGITS : usual;
+}
+
 function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
   const isCurrency = fields["id"] === currencyCode.shape;
   const linksCurrency = CURRENCY_LINKS.some(([field]) => fields[field]?.kind === "id");
@@ -152,14 +163,9 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
   const hasQuantity = Object.values(fields).some((it) => isQuantity(present(it)));
   const hasPart = present(fields["version"])?.kind === "id";
   const hasPrice = hasCurrency && present(fields["price"]) === unitPrice.shape;
+
   const outputs = Object.entries(fields).map(([name, shape]) => {
-    // A payment's amount has a sign, so it is not an `Amount`.
-    const isMoney = hasCurrency && name === "amount" && shape.kind === "integer" && shape.min < 0;
-    // A list and a single read share the schema of their record.
-    const inner = name === "record" ? title.replace(/PageItems$|Response$/, "") : title;
-    const usual = isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency);
-    const output =
-      usual.schema["type"] === "integer" && (isQuantityName(name) || name === "next") ? DIGITS : usual;
+    const output = fieldOutput(name, shape, title, hasCurrency);
     return [name, output, apiName(shownField(fields, name), output.schema)] as const;
   });
   const properties: Record<string, JsonSchema> = {
@@ -172,15 +178,20 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     new Set(outputs.map(([, , shown]) => shown)).size === outputs.length,
     `two fields of ${title} have one name`,
   );
+
+  const currencyOf = async (json: Untyped, outer: Context) => {
+    if (isCurrency) return `${json["id"]}`;
+    return (
+      currencyOfRecord(limit ? json[limit] : json) ?? outer.currency ?? (await linkedCurrency(json, outer))
+    );
+  };
+
   const write = async (json: Untyped, outer: Context) => {
     const version = await linked(outer, designVersions, json["version"]);
     const ownUnit = present(fields["unit"])?.kind === "text" ? json["unit"]?.toString() : undefined;
     const unit = ownUnit ?? (hasQuantity ? await unitOf(json, outer) : outer.unit);
-    const currency = isCurrency
-      ? `${json["id"]}`
-      : (currencyOfRecord(limit ? json[limit] : json) ??
-        outer.currency ??
-        (await linkedCurrency(json, outer)));
+    const currency = await currencyOf(json, outer);
+
     const written: Record<string, unknown> = {};
     for (const [name, output, shown] of outputs) {
       if (json[name] !== undefined) {
@@ -193,8 +204,9 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };
-  const required = outputs.flatMap(([name, it, shown]) =>
-    fields[name]?.kind === "optional" || it === MONEY ? [] : shown,
+
+  const required = outputs.flatMap(([name, output, shown]) =>
+    fields[name]?.kind === "optional" || output === MONEY ? [] : shown,
   );
   return { schema: objectOf(title, properties, required), properties, write };
 }

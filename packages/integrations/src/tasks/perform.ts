@@ -168,6 +168,7 @@ export function resultSchema(task: AnyTask): JsonSchema {
 export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFiles, call: TaskCall) {
   const { [ACCEPT_TERMS]: digests, ...entries } = await entriesOf(uploads, call);
   const accepted = digests?.find((it) => typeof it === "string");
+
   let terms: string | undefined;
   const summary: string[] = [];
   const warnings: string[] = [];
@@ -176,22 +177,24 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
     ...parsersOf(call.caller),
     onWarning: (it) => warnings.push(it),
     completeSummaries,
-    confirm(it) {
+    confirm(confirmation) {
       if (accepted !== undefined || base.options.dryRun !== true) {
-        requireAcceptedTerms(it, accepted, ACCEPT_TERMS);
+        requireAcceptedTerms(confirmation, accepted, ACCEPT_TERMS);
       }
-      terms = it.terms ?? terms;
-      summary.push(...summaryLines({ ...it, warnings: [] }));
-      warnings.push(...(it.warnings ?? []));
+      terms = confirmation.terms ?? terms;
+      summary.push(...summaryLines({ ...confirmation, warnings: [] }));
+      warnings.push(...(confirmation.warnings ?? []));
       return Promise.resolve(true);
     },
   });
+
   let download: Json | undefined;
   const save = async (stream: AsyncIterable<Uint8Array>) => {
     client.stopDryRunBefore("save the file");
     download = await uploads.add(call.caller, "download", await readFile(stream));
   };
   const given = savesFile(call.task) ? { [DESTINATION]: { save } } : {};
+
   try {
     const { report, data } = await performTask(client, call.task, entries, given);
     const written = await writeOutputs(client, outputsOf(call.task), data);
@@ -205,6 +208,7 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
         (it) => `the task ${it.name.replaceAll(".", "/")}`,
       );
     }
+
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
     if (error instanceof DryRunStop) {
       return { ...describeStop(error), ...(terms && { terms }), summary, warnings };

@@ -229,22 +229,27 @@ function statusFilter(entity: Entity): Parameters {
   return { status: textParameter(`One of: ${names.join(", ")}.`, new RegExp(`^(?:${names.join("|")})$`)) };
 }
 
+function unsupportedFilters(entity: Entity): string[] {
+  return [
+    ...(isLinked(entity) ? [] : ["of"]),
+    ...(statusesOf(entity).length > 0 ? [] : ["status"]),
+    ...(entity.idKind === undefined ? ["since", "until"] : []),
+  ];
+}
+
 function entityOperations(entity: Entity, declared: readonly EntityList[]): readonly Operation[] {
   const { path, noun } = entity;
   // The entities of custom modules need `tasks:read`.
   const domain = Object.values(DOMAINS).find((it) => it.entities?.includes(path))?.name ?? "tasks";
   const route = reading(domain, `records/${path}`, `list${pascalCase(path)}`, `List ${path}`);
+
   const roles = rolesOf(declared.find((it) => it.entity.path === path));
   const role = textParameter(
     `The company's role: ${roles.join(", ")}.`,
     new RegExp(`^(?:${roles.join("|")})$`),
   );
   const options = {
-    omit: [
-      ...(isLinked(entity) ? [] : ["of"]),
-      ...(statusesOf(entity).length > 0 ? [] : ["status"]),
-      ...(entity.idKind === undefined ? ["since", "until"] : []),
-    ],
+    omit: unsupportedFilters(entity),
     async resolve(client: TaskClient, query: URLSearchParams) {
       const of = query.get("of");
       return of ? { of: await resolveAnyReference(client, of) } : {};
@@ -258,6 +263,7 @@ function entityOperations(entity: Entity, declared: readonly EntityList[]): read
       needsSearch(entity, filter) ? searchPage(client, entity, filter) : undefined,
     prove: provenIn(entity),
   };
+
   const lists = hasColumns(entity)
     ? [listOperation(route, pascalCase(noun), listRecords(entity), options)]
     : [];

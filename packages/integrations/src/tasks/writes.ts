@@ -156,8 +156,10 @@ export function taskOperation(
           "This server has a session key, so it runs no tasks. Use a server that is appointed to the company's staff.",
         );
       }
+
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
+
       if (dryRun) {
         const leave = dryRuns.enter(caller.name);
         // A dry run never removes its encrypted files, so they must not reach the spool on disk.
@@ -169,6 +171,7 @@ export function taskOperation(
           .finally(leave);
         return { task: task.name, status: "dry_run", ...result };
       }
+
       const key = call.request.headers[KEY_HEADER.toLowerCase()];
       const headers = readParameters(HEADERS, new URLSearchParams(key ? { [KEY_HEADER]: `${key}` } : {}));
       const request = { idempotencyKey: headers[KEY_HEADER], task: task.name, body };

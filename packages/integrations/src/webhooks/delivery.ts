@@ -60,9 +60,11 @@ async function send(
     return true;
   }
   if (signal.aborted) return false;
+
   const next = nextAttemptMs(options, webhook, failure);
   const reason = `${name}: ${failure.reason}`;
   store.recordFailure(webhook, reason, timer.nowMs(), next);
+
   if (next === undefined) {
     log.warn(
       `Webhook ${webhook.id} failed at ${reason}. Run \`touchmark integrations webhook resume ${webhook.id}\`.`,
@@ -155,10 +157,12 @@ export async function deliverWebhooks(options: DeliveryOptions, signal: AbortSig
   const failed = new AbortController();
   const stop = AbortSignal.any([signal, failed.signal]);
   setMaxListeners(0, stop);
+
   try {
     while (!stop.aborted) {
       await store.removeRevoked(options.keys);
-      for (const webhook of store.list().filter((it) => !running.has(it.id) && isDue(it, timer.nowMs()))) {
+      const due = store.list().filter((it) => !running.has(it.id) && isDue(it, timer.nowMs()));
+      for (const webhook of due) {
         const task = drain(options, webhook, stop).catch((error: unknown) => failed.abort(error));
         running.set(
           webhook.id,

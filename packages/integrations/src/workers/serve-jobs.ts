@@ -89,6 +89,7 @@ export function serveJobs<T extends Jobs<T>>(jobs: T): void {
     server: process.ppid,
   };
   const watchdog = new Worker(WATCHDOG, { eval: true, workerData, execArgv: [] });
+
   const run = async (request: JobRequest) => {
     runningJob = request;
     watchdog.postMessage(process.cpuUsage());
@@ -101,8 +102,10 @@ export function serveJobs<T extends Jobs<T>>(jobs: T): void {
     if ("callId" in message) openCalls.get(message.callId)?.(message);
     else await run(message);
   });
+
   // Ctrl-C and service managers signal all processes, but only the server may end a job.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => undefined);
+
   watchdog.once("online", () => {
     watchdog.unref();
     process.send?.("ready");

@@ -83,8 +83,13 @@ class BogusTips implements Adversary {
     if (message.kind === "preprepare") this.lastCut = message.cut;
   }
 
+  private droppedKind(): "getBatches" | "preprepare" | undefined {
+    if (this.isStealthy) return "getBatches";
+    return this.dropsProposals ? "preprepare" : undefined;
+  }
+
   private filterOutgoing(effects: readonly Effect[]): readonly Effect[] {
-    const dropped = this.isStealthy ? "getBatches" : this.dropsProposals ? "preprepare" : undefined;
+    const dropped = this.droppedKind();
     return effects.filter((it) => !isOutgoing(it) || it.message.kind !== dropped);
   }
 
@@ -114,11 +119,24 @@ class BogusTips implements Adversary {
    * P-6: replicas keep messages for the 2 × `window` heights above the final height. The bogus cut's height
    * is usually in that range, and sometimes just below or above it.
    */
-  private bogusCut(lastCut: Cut): Cut {
+  private drawHeightsAhead(): number {
     const { prng, params } = this.world;
-    const heights = [1, 1, 2, params.window, 2 * params.window - 1, 2 * params.window, 2 * params.window + 1];
-    const ahead = this.isStealthy ? 2 * params.window : prng.chance(0.1) ? 0 : prng.pick(heights);
-    const height = Height.of(this.final + ahead);
+    if (this.isStealthy) return 2 * params.window;
+    if (prng.chance(0.1)) return 0;
+    return prng.pick([
+      1,
+      1,
+      2,
+      params.window,
+      2 * params.window - 1,
+      2 * params.window,
+      2 * params.window + 1,
+    ]);
+  }
+
+  private bogusCut(lastCut: Cut): Cut {
+    const { prng } = this.world;
+    const height = Height.of(this.final + this.drawHeightsAhead());
     const parent = prng.chance(0.5) ? lastCut.parent : this.digest();
     const horizon = Nanos.of(lastCut.horizon + (prng.chance(0.5) ? 1n : 0n));
     const isAll = this.isStealthy || prng.chance(0.6);

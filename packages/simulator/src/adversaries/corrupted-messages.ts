@@ -141,6 +141,17 @@ class Corrupter {
     return typeof value === "string" ? value.slice(0, -1) + (value.endsWith("1") ? "2" : "1") : null;
   }
 
+  private withOwnViewChangesSigned(message: Message, own: number | undefined): Message {
+    if (message.kind !== "newView") return message;
+
+    const { chain, signer } = this.context;
+    const viewChanges = message.viewChanges.map((viewChange) => {
+      if (viewChange.validator !== own) return viewChange;
+      return { ...viewChange, signature: signer.sign(viewChangeDigest(chain, viewChange)) };
+    });
+    return { ...message, viewChanges };
+  }
+
   private signed(message: Message): Message {
     const { chain, signer, key } = this.context;
     if (message.kind === "batch") {
@@ -149,6 +160,7 @@ class Corrupter {
         batch: { ...message.batch, signature: signer.sign(batchDigest(chain, message.batch)) },
       };
     }
+
     const own = this.context.committee().indexOf(key);
     if (message.kind === "custom" && own !== undefined) {
       return {
@@ -156,17 +168,11 @@ class Corrupter {
         signers: [{ validator: own, signature: signer.sign(customDigest(chain, message)) }],
       };
     }
-    const body =
-      message.kind === "newView"
-        ? {
-            ...message,
-            viewChanges: message.viewChanges.map((it) =>
-              it.validator === own ? { ...it, signature: signer.sign(viewChangeDigest(chain, it)) } : it,
-            ),
-          }
-        : message;
+
+    const body = this.withOwnViewChangesSigned(message, own);
     const digest = digestToSign(chain, body);
     if (digest === undefined || !("signature" in body)) return body;
+
     const signature = signer.sign(digest);
     // Most messages are claimed as its own, because they are rejected in the name of another validator.
     const isClaimed = "validator" in body && own !== undefined && !this.context.prng.chance(UNSIGNED_SHARE);

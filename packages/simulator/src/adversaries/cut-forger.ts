@@ -9,6 +9,7 @@ import {
   type Tip,
 } from "@touchmark/consensus";
 import { bytesToKey, type Digest, must, Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
+import { compareBigints } from "../checker/helpers.ts";
 import type { AdversaryContext } from "../world/adversary.ts";
 
 interface KnownBatch {
@@ -88,8 +89,9 @@ export class CutForger {
       if (head === undefined) return undefined;
       heads.push(head);
     }
+
     if (heads.length <= f) return undefined;
-    heads.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+    heads.sort(compareBigints);
     return must(heads[f], "a head");
   }
 }

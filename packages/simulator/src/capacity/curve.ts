@@ -49,6 +49,16 @@ export interface CurvePoint {
   readonly limit: string | undefined;
 }
 
+/** `start` and `end` have the busy time of each resource on each host. */
+function utilisationBetween(start: readonly number[][], end: readonly number[][], elapsed: SimTime) {
+  return Object.fromEntries(
+    Object.keys(BUSY_TIMES).map((name, at) => {
+      const times = must(end[at], name).map((it, host) => it - (start[at]?.[host] ?? 0));
+      return [name, Math.min(1, Math.max(...times) / elapsed)];
+    }),
+  );
+}
+
 /** Blocks are large, so the measurement starts and ends when one becomes final at the first host. */
 function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime): CurvePoint {
   const { cluster, resources } = load;
@@ -59,23 +69,22 @@ function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime)
     const busy = Object.values(BUSY_TIMES).map((timeOf) => resources.map((it) => timeOf(it, setup)));
     return { at: cluster.now, transfers: load.finalAtFirstHost, finals: load.finals.length, busy };
   };
+
   const start = runToBlock(0);
   const end = runToBlock(length);
+
   const elapsed = end.at - start.at;
-  const utilisation = Object.fromEntries(
-    Object.keys(BUSY_TIMES).map((name, at) => {
-      const times = must(end.busy[at], name).map((it, host) => it - (start.busy[at]?.[host] ?? 0));
-      return [name, Math.min(1, Math.max(...times) / elapsed)];
-    }),
-  );
+  const utilisation = utilisationBetween(start.busy, end.busy, elapsed);
   const throughput = ((end.transfers - start.transfers) * SECONDS) / elapsed;
   const finals = load.finals.slice(start.finals);
   const latencies = finals.length === 0 ? [Number.NaN] : finals.map((it) => it.latency / MILLIS);
+
   const queuedShare = mean(finals.map((it) => it.queued / it.latency));
   const [busiest, share] = Object.entries(utilisation).reduce((a, b) => (b[1] > a[1] ? b : a));
   const protocolLimit = queuedShare >= QUEUED_SHARE ? "in-flight limit" : "block rate";
   const cause = share >= SATURATED ? busiest : protocolLimit;
   const limit = throughput < FINAL_SHARE_MIN * offered ? cause : undefined;
+
   return {
     offered,
     throughput,

@@ -149,12 +149,13 @@ export class Checkpoints implements Property {
     const cutoff = horizon - setup.params.ttl;
     const describe = (key: string, at: bigint) =>
       `the sighting of ${nameOfTransaction(key)} at ${at} in ${nameOfLane(lane)}`;
+
     const held = new Map<bigint, string>(state.live.map((it) => [it.timestamp, bytesToKey(it.txid)]));
     for (const [at, key] of held) {
-      if (at <= cutoff || (ordered.has(key) && this.isValidAfter(key, cutoff))) {
-        yield `keeps ${describe(key, at)}`;
-      }
+      const isObsolete = at <= cutoff || (ordered.has(key) && this.isValidAfter(key, cutoff));
+      if (isObsolete) yield `keeps ${describe(key, at)}`;
     }
+
     let seen = batches.find(lane, state.tip.seq, state.tip.digest);
     while (seen !== undefined && seen.batch.head > cutoff) {
       for (const [i, key] of seen.transactions.entries()) {

@@ -231,6 +231,7 @@ function walkLane(
 ): Result<LaneStep, CutCode> {
   if (tip.seq < from.tip.seq) return invalidCut(`C-1: ${nameOfLane(lane)} goes back to ${tip.seq}`);
   if (tip.seq - from.tip.seq > batchesMax) return invalidCut(`C-3: ${nameOfLane(lane)} runs too far ahead`);
+
   const batches: LaneBatch[] = [];
   let digest: Uint8Array = tip.digest;
   for (let seq: number = tip.seq; seq > from.tip.seq; seq--) {
@@ -245,6 +246,7 @@ function walkLane(
   if (!equalBytes(digest, from.tip.digest)) {
     return invalidCut(`C-1: ${nameOfLane(lane)} does not extend its committed prefix`);
   }
+
   batches.reverse();
   return { position: { tip, head: batches.at(-1)?.head ?? from.head }, batches };
 }

@@ -35,18 +35,22 @@ export function findMissedSightings(
 ): readonly string[] {
   const { delayMax, params } = log.setup;
   if (delayMax === undefined) return [];
+
   const f = BigInt(Math.max(...log.sets.all.map((it) => it.f)));
   const validity = (params.minValidity * f) / (f + 1n);
   const bounds = { hosts: stableHosts(log, settledAt), settledAt, delayMax, validity, endAt };
   const sent = firstSightings(log, bounds.hosts);
+
   const violations: string[] = [];
   for (const transaction of log.transactions.all) {
     const sighting = ordered.has(transaction.key) ? undefined : sent.get(transaction.key);
     if (sighting === undefined || sighting.first < settledAt) continue;
+
     const laggard = bounds.hosts.find(
       (it) => !sighting.lanes.has(it.key) && mustSight(log, bounds, transaction, sighting, it),
     );
     if (laggard === undefined) continue;
+
     violations.push(
       `host ${laggard.number} never sighted ${nameOfTransaction(transaction.key)}, which a correct lane sent at ` +
         `${sighting.first}, valid until ${transaction.submitted?.validUntil}`,

@@ -13,16 +13,26 @@ function heightOf(record: WalEntry): number | undefined {
   return "height" in content ? content.height : undefined;
 }
 
+function messageOf(record: WalEntry) {
+  if (record.kind === "sent") return record.message;
+  return record.kind === "acceptedView" ? record.newView : undefined;
+}
+
 /** Describes the records of which only the newest is needed: view messages, and the host's own batches. */
 function newestOf(records: readonly WalEntry[], key: string, epoch: number): readonly string[] {
-  const positions = records.flatMap((it) => {
-    if (it.kind === "batch" && bytesToKey(it.batch.lane) === key) {
-      return { name: "own batch", epoch, number: Number(it.batch.seq) };
+  const positions = records.flatMap((record) => {
+    if (record.kind === "batch" && bytesToKey(record.batch.lane) === key) {
+      return { name: "own batch", epoch, number: Number(record.batch.seq) };
     }
-    const message = it.kind === "sent" ? it.message : it.kind === "acceptedView" ? it.newView : undefined;
+    const message = messageOf(record);
     if (message?.kind !== "viewChange" && message?.kind !== "newView") return [];
-    return { name: `${it.kind} ${message.kind}`, epoch: Number(message.epoch), number: Number(message.view) };
+    return {
+      name: `${record.kind} ${message.kind}`,
+      epoch: Number(message.epoch),
+      number: Number(message.view),
+    };
   });
+
   const sorted = positions
     .filter((it) => it.epoch >= epoch)
     .sort((a, b) => a.epoch - b.epoch || a.number - b.number);
@@ -38,6 +48,7 @@ export function* lostRecords(
   const earlier = wal.flatMap((it) => (it.kind === "checkpoint" ? it.checkpoint.retained : it));
   const lanes = new Map([...state.lanes, ...past].map((it) => [bytesToKey(it.key), it]));
   const kept = new Set(retained);
+
   for (const record of earlier.filter((it) => !kept.has(it))) {
     const height = heightOf(record) ?? 0;
     if (height > state.height && !hasFinality(retained, record)) {
@@ -53,6 +64,7 @@ export function* lostRecords(
       yield "evidence against a validator that is not suspended";
     }
   }
+
   const newest = newestOf(retained, key, state.epoch);
   yield* newestOf(earlier, key, state.epoch).filter((it) => !newest.includes(it));
 

@@ -31,6 +31,7 @@ function toSet(
   const suspendedKeys = new Set(suspended.map(bytesToKey));
   const counting = mapKeys.filter((key) => !suspendedKeys.has(key));
   const correct = new Set(mapKeys.filter((key) => correctKeys.has(key)));
+
   const n = keys.length;
   const f = Math.floor((n - 1) / 3);
   return {

@@ -14,6 +14,7 @@ import {
   voteDigest,
 } from "@touchmark/consensus";
 import { bytesToKey, type Digest, Epoch, equalBytes, Height, must, Seq, View } from "@touchmark/core";
+import { compareBigints } from "../checker/helpers.ts";
 import type { Fixture } from "./fixture.ts";
 import type { LocalState, LocalStates } from "./local-states.ts";
 import type { SentMessage } from "./messages.ts";
@@ -225,12 +226,13 @@ function shortenCut(fixture: Fixture, cut: Cut): Cut {
       ? { seq: Seq.of(1), digest: digestOf(firstBatch) }
       : it;
   });
+
   const heads = tips.map(
     (tip) => batches.find((it) => equalBytes(digestOf(it), tip.digest))?.head ?? fixture.genesis.time,
   );
-  const sorted = heads.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  heads.sort(compareBigints);
   // In a one-height case, the horizon follows from the lanes' heads. In a two-height case, the first block is
   // full and its horizon depends on the block size limit instead, so the original horizon still applies.
-  const horizon = fixture.heights === 1 ? must(sorted[fixture.committee.f], "a head") : cut.horizon;
+  const horizon = fixture.heights === 1 ? must(heads[fixture.committee.f], "a head") : cut.horizon;
   return { ...cut, tips, horizon };
 }

@@ -310,10 +310,13 @@ export class Explorer {
     ].join();
     const known = this.options.get(key);
     if (known !== undefined) return known;
+
     const found = new Map<LocalState, Mutable<Option>>();
     const fullMask = (1 << sent.length) - 1;
     for (let mask = 0; mask <= fullMask; mask++) {
-      if (at.subsets !== "any" && mask !== fullMask && (mask !== 0 || at.subsets === "all")) continue;
+      const isAllowed = at.subsets === "any" || mask === fullMask || (mask === 0 && at.subsets !== "all");
+      if (!isAllowed) continue;
+
       const subset = sent.filter((_, bit) => ((mask >> bit) & 1) === 1).flat();
       for (const forgedMessage of [undefined, ...forged]) {
         const received =
@@ -326,6 +329,7 @@ export class Explorer {
         else option.count += 1;
       }
     }
+
     const options = [...found.values()];
     this.options.set(key, options);
     return options;

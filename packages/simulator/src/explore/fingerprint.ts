@@ -141,7 +141,10 @@ class Serializer {
   private mapText(entries: readonly (readonly [unknown, unknown])[]): string {
     const sorted = entries
       .map(([key, value]) => ({ key, value, name: typeof key === "object" ? "" : String(key) }))
-      .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+      .sort((a, b) => {
+        if (a.name === b.name) return 0;
+        return a.name < b.name ? -1 : 1;
+      });
     return this.listText(sorted.map(({ key, value }) => this.entryText(key, value)));
   }
 

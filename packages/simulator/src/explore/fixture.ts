@@ -84,6 +84,7 @@ export class Fixture {
     this.rules = rulesWith(plantedFault, rules);
     this.keys = inLeaderOrder(keys, this.rules.election);
     this.hostBehaviour = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
+
     const digest = toDigest(prng.bytes(ROOT_BYTES));
     const stateRoot = toDigest(prng.bytes(ROOT_BYTES));
     this.genesis = { digest, time: RUN_EPOCH, stateRoot, validators: keys };
@@ -97,6 +98,7 @@ export class Fixture {
       // The two transactions fill either one block or two.
       blockTransactionsMax: heights === 1 ? TRANSACTIONS : 1,
     };
+
     const correctCommittee = new Committee(Epoch.of(0), keys);
     this.committee = new CommitteeWithQuorum(
       Epoch.of(0),
@@ -106,6 +108,7 @@ export class Fixture {
     );
     this.verifier = new MessageVerifier(this.chain, () => this.committee, this.signatures);
     this.heights = heights;
+
     const transactionInputs = this.transactionInputs(prng);
     const start: Input = {
       now: this.at(0n),
@@ -117,6 +120,7 @@ export class Fixture {
     });
     const leaderInputs = [start, ...this.batchInputs(followers.flat(), 2n), ...transactionInputs(3n)];
     this.batches = [batchesOf(this, 0, leaderInputs), ...followers.slice(1)];
+
     this.initialInputs = this.keys.map((_, index) => {
       if (index === 0) return leaderInputs;
       const others = this.batches.filter((_batches, lane) => lane !== index);

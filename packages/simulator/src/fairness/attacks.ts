@@ -52,12 +52,14 @@ export function createReorderingReplica(
   pairTracker: PairTracker,
 ): AnyReplica {
   if (!isMember(colluders, config)) return replica;
+
   // Only the view timeout limits this leader, and the block needs the other half.
   const hold = config.params.viewTimeout / 2n;
   const seconds = new Set<string>();
   let held: readonly { readonly body: CheckedBody; readonly key: string; readonly until: bigint }[] = [];
   const awaitsSecond = (key: string) =>
     pairTracker.isFirst(key) && !seconds.has(pairTracker.of(key)?.second ?? "");
+
   const step: AnyReplica["step"] = (input) => {
     const arrived = (input.kind === "checked" ? input.bodies : []).map((body) => ({
       body,
@@ -65,10 +67,12 @@ export function createReorderingReplica(
       until: input.now + hold,
     }));
     const favoured = arrived.filter((it) => pairTracker.isSecond(it.key));
-    for (const it of favoured) seconds.add(it.key);
+    for (const { key } of favoured) seconds.add(key);
+
     const firsts = [...held, ...arrived.filter((it) => !favoured.includes(it))];
     held = firsts.filter((it) => input.now < it.until && awaitsSecond(it.key));
     const bodies = [...favoured, ...firsts.filter((it) => !held.includes(it))].map((it) => it.body);
+
     const effects = input.kind === "checked" ? [] : replica.step(input);
     return bodies.length === 0
       ? effects

@@ -112,12 +112,14 @@ export function quietPlan(options: QuietPlanOptions): Plan {
   const { seed, validators } = options;
   const params = options.params ?? defaultParams(validators);
   const numbers = Array.from({ length: validators }, (_, number) => number);
+
   const count = options.transactions ?? TRANSACTIONS;
   const submissions = Array.from({ length: count }, (_, index): Submission => {
     const at = (index + 1) * SUBMIT_EVERY;
     const validFor = Math.floor(toSimTime(params.ttl) / 2);
     return { at, to: [index % validators], validFor, bytes: BYTES, sender: "known", isInvalid: false };
   });
+
   return {
     seed,
     params,

@@ -122,16 +122,15 @@ function notableEventList(notableEvents: readonly NotableEvent[]): string {
   return `<details open><summary>Notable events (${notableEvents.length})</summary><ol>${items.join("\n")}</ol>${rest}</details>`;
 }
 
-/** Renders a self-contained HTML page. Filters and zoom use only inputs and CSS, so it needs no scripts. */
-export function timelinePage(page: TimelinePage): string {
-  const { title, summary, notableEvents, last, picture } = page;
-  const { inputs, rules } = switches(picture);
+/** The radio buttons that choose the zoom level, and the CSS rules that apply it. */
+function zoomControls(page: TimelinePage): { readonly inputs: string; readonly rules: string } {
   const levels = widths(page);
   const first = firstZoom(levels);
   const zooms = levels.map(([name], at) => {
     const checked = at === first ? " checked" : "";
     return `<input type="radio" name="zoom" id="zoom-${at}"${checked}><label class="key" for="zoom-${at}">${name}</label>`;
   });
+
   const zoomRules = levels.map(
     ([, width], at) => `#zoom-${at}:checked ~ .scroll .picture { width: ${width} }`,
   );
@@ -139,20 +138,29 @@ export function timelinePage(page: TimelinePage): string {
     "#zoom-0:checked ~ .scroll .tick.second, #zoom-0:checked ~ .scroll .tick.third, #zoom-1:checked ~ .scroll .tick.third { display: none }",
     "#zoom-0:checked ~ .scroll i small { display: none }",
   ];
+  return { inputs: zooms.join("\n"), rules: [...zoomRules, ...hides].join("\n") };
+}
+
+/** Renders a self-contained HTML page. Filters and zoom use only inputs and CSS, so it needs no scripts. */
+export function timelinePage(page: TimelinePage): string {
+  const { title, summary, notableEvents, last, picture } = page;
+  const { inputs, rules } = switches(picture);
+  const zoom = zoomControls(page);
   const anchors = notableEvents
     .slice(0, NOTABLE_EVENTS_MAX)
     .map(
       ({ at }, i) => `<a class="anchor" id="at-${i}" style="left:${((100 * at) / last).toFixed(4)}%"></a>`,
     );
+
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>${escapeHtml(title)}</title>
 <style>${STYLE}${rules}
-${[...zoomRules, ...hides].join("\n")}</style></head><body>
+${zoom.rules}</style></head><body>
 <h1>${escapeHtml(title)}</h1>
 <p>${summary.map(escapeHtml).join(" · ")}</p>
 ${notableEventList(notableEvents)}
 <details><summary>Legend (hover over any element for details)</summary>${legend().join("\n")}</details>
-<b>Zoom</b> ${zooms.join("\n")}<br>
+<b>Zoom</b> ${zoom.inputs}<br>
 <b>Messages</b> ${inputs}
 <div class="scroll"><div class="picture" style="height:${picture.height}px">
 ${picture.body}

@@ -125,16 +125,22 @@ class Drawing {
     const minStep = this.last / TICKS;
     let step = 0.001;
     for (let round = 0; step < minStep; round++) step *= round % 3 === 1 ? 2.5 : 2;
+
     const ticks: string[] = [];
     for (let tick = 0; tick * step <= this.last; tick++) {
       const at = tick * step;
-      // The lowest zoom shows every 50th label, and the next every 10th.
-      const css = tick % 50 === 0 ? "tick first" : tick % 10 === 0 ? "tick second" : "tick third";
+      const css = tickClass(tick);
       const label = at >= 1_000 ? `${Number((at / 1_000).toFixed(4))} s` : `${Number(at.toFixed(3))} ms`;
       ticks.push(`<div class="${css}" style="left:${this.x(at)}%;height:${height}px">${label}</div>`);
     }
     return ticks.join("\n");
   }
+}
+
+/** The lowest zoom shows every 50th label, and the next every 10th. */
+function tickClass(tick: number): string {
+  if (tick % 50 === 0) return "tick first";
+  return tick % 10 === 0 ? "tick second" : "tick third";
 }
 
 /** Vertical offset of each symbol in a host's row. Transaction events are drawn below block events. */
@@ -153,10 +159,15 @@ function drawMark(drawing: Drawing, { at, host, css, text, label }: Mark): strin
   return drawing.symbol(css, at, y, text, symbol, label);
 }
 
+function conditionLabel(css: string, text: string): string {
+  if (css === "up") return "";
+  return css === "up byzantine" ? "byzantine" : text;
+}
+
 function drawSpan(drawing: Drawing, { strip, host, from, until, css, text }: Span): string {
   const y = rowOf(host);
   if (strip === "view") return drawing.bar(css, from, until, y, VIEW, text, text);
-  const label = css === "up" ? "" : css === "up byzantine" ? "byzantine" : text;
+  const label = conditionLabel(css, text);
   return drawing.bar(`condition ${css}`, from, until, y + VIEW, ROW - VIEW - 8, text, label);
 }
 
@@ -166,10 +177,24 @@ function drawCut(drawing: Drawing, { height, from, until, transactions }: CutSpa
   return drawing.bar(css, from, until, AXIS + NETWORK + 2, CUTS - 4, text, `h${height}`);
 }
 
+function countDrawn(messages: readonly MessageLine[], lines: readonly MessageLine[]): Picture["drawn"] {
+  const drawn = new Map<string, { lines: number; of: number }>();
+  for (const { kind } of messages) {
+    const of = (drawn.get(kind)?.of ?? 0) + 1;
+    drawn.set(kind, { lines: 0, of });
+  }
+  for (const { kind } of lines) {
+    const counts = drawn.get(kind);
+    if (counts !== undefined) counts.lines += 1;
+  }
+  return drawn;
+}
+
 export function drawTimeline(parts: PictureParts): Picture {
   const drawing = new Drawing(parts.last);
   const height = TOP + parts.hosts * ROW + 8;
   const lines = chooseLines(parts.messages);
+
   // Both directions of a partition start together, so alternate the label rows.
   const bands = parts.network.map(({ from, until, css, text }, i) => {
     const top = AXIS + (i % 2) * (NETWORK / 2);
@@ -179,6 +204,7 @@ export function drawTimeline(parts: PictureParts): Picture {
     { length: parts.hosts },
     (_, host) => `<b style="top:${lineOf(host) - 8}px">host ${host}</b>`,
   );
+
   const svg = `<svg viewBox="0 0 100 ${height}" preserveAspectRatio="none" height="${height}">`;
   const body = [
     drawing.axis(height),
@@ -191,14 +217,5 @@ export function drawTimeline(parts: PictureParts): Picture {
     ...chooseMarks(parts.marks).map((it) => drawMark(drawing, it)),
     `<div class="names"><b style="top:${AXIS + NETWORK + 3}px">cuts</b>${names.join("")}</div>`,
   ].join("\n");
-  const drawn = new Map<string, { lines: number; of: number }>();
-  for (const { kind } of parts.messages) {
-    const of = (drawn.get(kind)?.of ?? 0) + 1;
-    drawn.set(kind, { lines: drawn.get(kind)?.lines ?? 0, of });
-  }
-  for (const { kind } of lines) {
-    const counts = drawn.get(kind);
-    if (counts !== undefined) counts.lines += 1;
-  }
-  return { body, height, drawn, delay: medianDelay(parts.messages) };
+  return { body, height, drawn: countDrawn(parts.messages, lines), delay: medianDelay(parts.messages) };
 }

@@ -63,6 +63,7 @@ export class Cluster {
     const { plan, plantedFault } = setup;
     this.plan = plan;
     this.ending = plan;
+
     const { quorum, verifier } = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
     this.world = new World({
       ...plan,
@@ -74,6 +75,7 @@ export class Cluster {
     this.prng = this.world.prng.fork("cluster");
     this.listen(this.deliveryListener());
     this.world.accuse = (by, accused) => this.submitExtra([by], "accuser", this.world.keys.indexOf(accused));
+
     const { createReplica, adversaries = ADVERSARIES } = setup;
     this.hosts = plan.hosts.map((traits, number) => {
       const strategy = traits.adversary === undefined ? undefined : adversaries.get(traits.adversary);
@@ -85,6 +87,7 @@ export class Cluster {
       return new Host(this.world, number, { traits, createReplica, createAdversary, plantedFault });
     });
     for (const host of this.hosts) this.world.register(host);
+
     this.schedule();
   }
 

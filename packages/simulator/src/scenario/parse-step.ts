@@ -83,25 +83,32 @@ function parseAction(tokens: Tokens, maxHost: number): BareStep {
   for (const kind of ["crash", "restart"] as const) {
     if (tokens.accept(kind)) return { kind, hosts: tokens.numbers("a host number", maxHost) };
   }
+
   if (tokens.accept("wait until checkpoint")) return parseCheckpointWait(tokens, maxHost);
   if (tokens.accept("wait until disk at")) return parseDiskWait(tokens, maxHost);
   if (tokens.accept("wait until")) return parseWait(tokens, maxHost);
+
   if (tokens.accept("slow")) return parseSlowdown(tokens, maxHost);
-  if (tokens.accept("wipe")) {
-    const host = tokens.number("a host number", maxHost);
-    return {
-      kind: "wipe",
-      host,
-      keptRecords: tokens.accept("keeping") ? tokens.number("a record count") : 0,
-    };
-  }
+  if (tokens.accept("wipe")) return parseWipe(tokens, maxHost);
   if (tokens.accept("clock of")) return parseClock(tokens, maxHost);
   return { kind: "traffic", rule: parseTraffic(tokens, maxHost) };
 }
 
+function parseWipe(tokens: Tokens, maxHost: number): BareStep {
+  const host = tokens.number("a host number", maxHost);
+  const keptRecords = tokens.accept("keeping") ? tokens.number("a record count") : 0;
+  return { kind: "wipe", host, keptRecords };
+}
+
+function parseSlowdownKind(tokens: Tokens): "slowDisk" | "slowHost" | "slowExecution" {
+  if (tokens.accept("disk")) return "slowDisk";
+  if (tokens.accept("host")) return "slowHost";
+  tokens.expect("execution");
+  return "slowExecution";
+}
+
 function parseSlowdown(tokens: Tokens, maxHost: number): BareStep {
-  const kind = tokens.accept("disk") ? "slowDisk" : tokens.accept("host") ? "slowHost" : "slowExecution";
-  if (kind === "slowExecution") tokens.expect("execution");
+  const kind = parseSlowdownKind(tokens);
   const factor = tokens.number("a slowdown factor", FACTOR_MAX);
   tokens.expect("times at");
   return { kind, hosts: tokens.numbers("a host number", maxHost), factor };

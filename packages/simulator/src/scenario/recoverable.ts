@@ -17,17 +17,19 @@ export function replayDisks(
   });
   const checkpoints = disks.flatMap((it) => it.checkpoint ?? []);
   const [checkpoint] = checkpoints.sort((a, b) => b.finality.height - a.finality.height);
+
   let state = checkpoint
     ? must(ledger.stateOf(checkpoint.finality.stateRoot), "a final state")
     : ledger.genesis;
   const blocks = new Map<number, string>();
-  const config = { chain, params, genesis, signer: world.signerOf(world.keyAt(0)) };
-  const records = [...disks.flatMap((it) => it.records), ...supplied];
   const execute = (block: Block) => {
     blocks.set(block.height, bytesToHex(block.blockHash));
     state = ledger.apply(state, block);
     return state.executed;
   };
+
+  const config = { chain, params, genesis, signer: world.signerOf(world.keyAt(0)) };
+  const records = [...disks.flatMap((it) => it.records), ...supplied];
   const offline = {
     rules: world.rules,
     verifier: world.signatures,

@@ -32,18 +32,23 @@ function speedOf({ min, max }: Range): { readonly min: SimTime; readonly spread:
   return { min, spread: max - min };
 }
 
+function defaultAdversary({ twins, byzantine }: Scenario, key: number, host: number) {
+  if (twins.includes(key)) return TWINS;
+  return byzantine.has(host) ? SCRIPTED : undefined;
+}
+
 function planOf(scenario: Scenario): Plan {
   const { seed, validators, joiners, twins, links, execution, verification, clockOffsetMax } = scenario;
   const prng = new Prng(seed).fork("scenario");
   const quiet = quietPlan({ seed, validators, params: paramsOf(scenario), transactions: 0 });
+
   const keys = [...Array.from({ length: validators + joiners }, (_, key) => key), ...twins];
   const driftMax = clockOffsetMax === 0 ? 0 : DRIFT_PPM_MAX;
   const hosts = keys.map((key, host): HostTraits => {
-    const byzantine = twins.includes(key) ? TWINS : scenario.byzantine.has(host) ? SCRIPTED : undefined;
     return {
       key,
       twinIndex: host < validators + joiners ? 0 : 1,
-      adversary: scenario.byzantine.get(host) ?? byzantine,
+      adversary: scenario.byzantine.get(host) ?? defaultAdversary(scenario, key, host),
       clock: {
         offset: prng.between(-clockOffsetMax, clockOffsetMax),
         driftPpm: prng.between(-driftMax, driftMax),
@@ -57,6 +62,7 @@ function planOf(scenario: Scenario): Plan {
       bodyTiming: { checkMin: verification.min, checkSpread: verification.max - verification.min },
     };
   });
+
   const minDelay = hosts.map(() => hosts.map(() => prng.between(links.min, links.max)));
   const { jitter: spread, reorders, setChanges, encodes } = scenario;
   const duplication = scenario.duplicates ? DUPLICATION : 0;
@@ -320,6 +326,7 @@ export class ScenarioRun {
     const cut = this.observer.cutOf(height, ofView);
     if (context === undefined) return `host ${host} must be declared "byzantine" to send a scripted proposal`;
     if (cut === undefined) return "no such cut was proposed";
+
     const { epoch } = context.committee();
     const at = {
       epoch,
@@ -336,6 +343,7 @@ export class ScenarioRun {
       parentCertificate: undefined,
       signature,
     } as const;
+
     const keys = to.map((number) => this.host(number).key);
     context.reportAttack(`sent a scripted proposal for height ${cut.height} of view ${view}`);
     context.later(0, [...toEach(keys, message), toSelf(context, message)]);

@@ -71,20 +71,24 @@ function drawCheckpointFocus(seed: number, options: RunOptions & Restrictions): 
   const { properties, hasEpochs, hasSnapshots = true } = options.protocol;
   const applies = properties.includes("checkpoints") && hasSnapshots && options.settings === undefined;
   if (!applies || !prng.chance(CHECKPOINT_SHARE)) return undefined;
+
   const syncs = prng.chance(0.5);
   const window = options.window ?? prng.pick(syncs ? [1, 2] : [2, 3]);
   const every = prng.between(2, 3);
   const settings = [`set snapshotEvery ${every}`, `set retainedHeights ${Math.max(2 * window, every)}`];
+
   const changesEpoch = hasEpochs && options.epochs !== false && prng.chance(0.6);
   if (changesEpoch) settings.push(`set epochHeights ${window + prng.between(1, 4)}`);
   if (changesEpoch && prng.chance(0.4)) {
     settings.push(`change blockTransactionsMax to ${prng.between(1, 3)} at height ${prng.between(1, 4)}`);
   }
+
   const removals = changesEpoch && options.validators === undefined ? prng.pick([0, 1, 1, 2]) : 0;
   const validators = options.validators ?? REMAINING_VALIDATORS + removals;
   for (let i = 0; i < removals; i++) {
     settings.push(`remove ${validators - 1 - i} at height ${1 + i * (window + 1)}`);
   }
+
   const adversary = options.adversary ?? (syncs && prng.chance(0.8) ? FORGED_SNAPSHOTS : undefined);
   return {
     property: "checkpoints",

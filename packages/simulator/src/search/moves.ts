@@ -142,11 +142,15 @@ export class Moves {
     yield `run ${this.prng.pick(PAUSES_MS)} ms`;
   }
 
+  private drawRecipients(): readonly number[] {
+    const running = this.hostsWhere((it) => it.isUp);
+    if (running.length === 0) return [0];
+    return this.prng.chance(0.6) ? [this.prng.pick(running)] : this.some(running);
+  }
+
   /** Gives the cluster work for about this many heights. */
   *load(count = this.prng.between(1, 4), everyMs = this.prng.pick([1, 15, 40, 80])): Statements {
-    const running = this.hostsWhere((it) => it.isUp);
-    const to =
-      running.length === 0 ? [0] : this.prng.chance(0.6) ? [this.prng.pick(running)] : this.some(running);
+    const to = this.drawRecipients();
     yield count === 1
       ? `submit A to ${to.join(" ")}`
       : `submit ${count} A to ${to.join(" ")} every ${everyMs} ms`;
@@ -397,6 +401,7 @@ export class Moves {
       yield `drop preprepare of view ${this.states.view}, submit A to ${host}`;
       yield "wait until newView is received within 4 s, pass preprepare";
     }
+
     const next = snapshotEvery * (Math.floor(this.run.cluster.newestState.height / snapshotEvery) + 1);
     const finals = `final finality block of height ${next}`;
     yield* prng.pick([
@@ -410,10 +415,12 @@ export class Moves {
       [`slow ${prng.pick(["disk", "execution"])} 10 times at ${host}`],
     ]);
     yield* this.load(snapshotEvery + window + 1, prng.pick([40, 100]));
+
     const stage = prng.pick(["before", "written", ...STORAGE_STAGES]);
     yield stage === "before"
       ? `wait until final of height ${next} from ${host} is signed within 2 s`
       : `wait until checkpoint at ${host} is ${stage} within 2 s`;
+
     const hosts = prng.chance(0.6) ? [host] : this.correct;
     // The second crash interrupts the recovery.
     if (prng.chance(0.3)) {
@@ -430,16 +437,19 @@ export class Moves {
     const followers = this.correct.filter((it) => it !== this.leader);
     const host = prng.pick(followers.length > 0 ? followers : this.correct);
     const others = this.others([host]);
+
     // The host then leaves in a later epoch, with a checkpoint of its own.
     if (prng.chance(0.5)) yield `submit ${FREQUENT_SNAPSHOTS} A to ${host} every 100 ms, run 600 ms`;
     yield* this.load(prng.between(1, 4), 60);
     yield `run ${prng.pick([20, 100, 300])} ms`;
+
     yield prng.chance(0.5) ? `crash ${host}` : `drop everything to ${host}`;
     const missed = this.params.retainedHeights + prng.between(2, 4);
     const target = cluster.newestState.height + missed;
     for (let i = 0; i < 2 * missed && cluster.newestState.height < target; i++) {
       yield `submit A to ${prng.pick(others)}, wait until final of height ${cluster.newestState.height + 1} is sent within 1 s, run 50 ms`;
     }
+
     const correct = this.correct.join(" ");
     // The peers then serve the snapshots that they have restored.
     if (prng.chance(0.25)) yield `crash ${correct}, restart ${correct}`;
@@ -447,6 +457,7 @@ export class Moves {
     yield* this.load(1);
     yield `wait until getChunks from ${host} is sent within 12 s`;
     if (prng.chance(0.3)) yield* this.load();
+
     const stage = prng.pick(["downloading", "written", "adopted", "adopted", "adopted"]);
     if (stage !== "downloading") yield `wait until checkpoint at ${host} is ${stage} within 4 s`;
     if (prng.chance(0.4)) yield* this.pause();

@@ -92,12 +92,18 @@ function continueRun(prng: Prng, start: RunStart, options: SearchOptions, endsId
   const all = moves.all(isLong);
   const omitted = new Set(all.filter(() => prng.chance(0.1)));
   const kept = all.filter((it) => !omitted.has(it));
+
   if (isLong) play(moves.load(45, prng.pick([50, 150, 300])));
   else if (scenario.steps.length === 0 && prng.chance(0.5)) play([...moves.load(), "run 200 ms"]);
   if (firstMove !== undefined) play(firstMove(moves));
-  const countMax = isLong ? 10 : scenario.steps.length > 0 ? 3 : 6;
+
+  const shortCountMax = scenario.steps.length > 0 ? 3 : 6;
+  const countMax = isLong ? 10 : shortCountMax;
   const count = firstMove === undefined ? prng.between(1, countMax) : prng.between(0, 1);
-  for (let move = 0; move < count; move++) play(prng.pick(kept.length > 0 ? kept : all)());
+  for (let played = 0; played < count; played++) {
+    const move = prng.pick(kept.length > 0 ? kept : all);
+    play(move());
+  }
 
   // Only protocols that use Touchmark's WAL can be recovered from it.
   const hasWal = options.protocol.properties.includes("checkpoints");

@@ -49,6 +49,7 @@ export function* drawSetChanges(
   const height = () => prng.between(1, hasJoiner ? 12 : 4);
   const faulty = new Set(adversaries.keys());
   const changes: Change[] = [];
+
   if (hasJoiner) {
     const [swapped, adversary] = [...adversaries].find(([, it]) => it !== TWINS && prng.chance(0.35)) ?? [];
     const leaver = swapped ?? (prng.chance(0.5) ? prng.below(validators) : undefined);
@@ -59,18 +60,17 @@ export function* drawSetChanges(
       yield `byzantine ${validators} running ${adversary}`;
     }
   }
+
   for (let removals = prng.below(3); removals > 0; removals--) {
     const leaver =
       prng.chance(0.5) && adversaries.size > 0 ? prng.pick([...adversaries.keys()]) : prng.below(validators);
     const change = { joiner: undefined, leaver };
-    if (
-      changes.some((it) => it.leaver === leaver) ||
-      !staysWithinFaultBound([...changes, change], validators, faulty)
-    ) {
-      continue;
-    }
+    if (changes.some((it) => it.leaver === leaver)) continue;
+    if (!staysWithinFaultBound([...changes, change], validators, faulty)) continue;
+
     changes.push(change);
     yield `remove ${leaver} at height ${height()}`;
   }
+
   if (prng.chance(0.2)) yield `suspension at height ${height()}`;
 }

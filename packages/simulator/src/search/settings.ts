@@ -81,6 +81,7 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
   const share = prng.pick([0, 0.2, 0.4, 0.6]);
   const maybe = (name: string, min: number, max: number, unit = ""): readonly string[] =>
     prng.chance(share) ? [`set ${name} ${prng.between(min, max)} ${unit}`.trim()] : [];
+
   yield* maybe("idleInterval", 1, 5, "s");
   if (prng.chance(0.7)) yield `set batchInterval ${prng.between(15, 40)} ms`;
   yield* maybe("blockTransactionsMax", 1, prng.pick([3, 16]));
@@ -91,12 +92,14 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
   yield* maybe("snapshotBytes", 4_096, 32_768);
   if (prng.chance(0.5)) yield `set resendInterval ${prng.pick([100, 250, 500])} ms`;
   yield* maybe("batchingDelay", 0, 40, "ms");
+
   if (prng.chance(0.4)) {
     const every = prng.between(2, 12);
     yield `set snapshotEvery ${every}`;
     // Y-1: if hosts keep few blocks, one that lags needs a snapshot.
     if (prng.chance(0.5) && prunes) yield `set retainedHeights ${Math.max(2 * window, every)}`;
   }
+
   // S-6: an adversary must be able to fill a lane within one run.
   if (hasShortLanes) {
     yield `set batchSightingsMax ${prng.between(8, 24)}, set liveMax ${prng.between(96, 400)}`;
@@ -143,6 +146,7 @@ export function* drawSettings(
   const adversaries = drawAdversaries(prng, validators, limits.adversary);
   const hasEpochs = limits.epochs !== false && prng.chance(isLong ? 0.5 : 0.25);
   const hasJoiner = hasEpochs && isLong && validators >= 4;
+
   yield `validators ${validators}, window ${window}, seed ${seed}`;
   if (hasEpochs) {
     yield `set epochHeights ${window + prng.between(1, isLong ? 16 : 4)}`;
@@ -151,19 +155,18 @@ export function* drawSettings(
   for (const [key, name] of adversaries) {
     yield name === TWINS ? `twin of ${key}` : `byzantine ${key} running ${name}`;
   }
+
   yield* drawTiming(prng, isLong);
   yield* drawSpeculation(prng.fork("speculation"), validators);
   // Heartbeats are most of a run's messages.
   if (prng.chance(0.9)) yield "set heartbeatsBeforeBackoff 2, set spareHeartbeatInterval 400 ms";
-  yield* drawLimits(
-    prng,
-    window,
-    [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7),
-    limits.prunes !== false,
-  );
+
+  const hasShortLanes = [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7);
+  yield* drawLimits(prng, window, hasShortLanes, limits.prunes !== false);
   // Each epoch can start with the same faulty leaders. A real epoch is long enough for the view timeout to decay
   // again. Otherwise the timeout would reach its maximum, and a long run would exceed its limit on work.
   if (isLong && hasEpochs && adversaries.size > 1) yield "set backoffDecayHeights 2";
+
   yield* drawIndependentSettings(seed, isLong, limits);
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
   if (hasJoiner || prng.chance(0.15)) yield SHORT_TTL;

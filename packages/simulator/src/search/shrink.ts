@@ -31,16 +31,21 @@ export function shrink(
 ): Failure {
   let best: Failure = { statements: statementsOf(lines.join("\n")).map((it) => it.text), violation };
   onProgress?.(best);
+
   let attempts = 0;
   const attempt = (statements: readonly string[]): boolean => {
     const scenario = parseScenario(statements.join("\n"));
-    if (scenario instanceof ScenarioError || ++attempts > ATTEMPTS_MAX) return false;
+    if (scenario instanceof ScenarioError) return false;
+    attempts += 1;
+    if (attempts > ATTEMPTS_MAX) return false;
+
     const found = runScenario(scenario, options).find((it) => it.property === violation.property);
     if (found === undefined) return false;
     best = { statements, violation: found };
     onProgress?.(best);
     return true;
   };
+
   for (let before: Failure | undefined; before !== best;) {
     before = best;
     for (const size of [8, 4, 2, 1]) {
@@ -50,7 +55,9 @@ export function shrink(
       }
     }
     for (const [at, statement] of best.statements.entries()) {
-      simplifications(statement).some((it) => attempt(best.statements.with(at, it)));
+      for (const simpler of simplifications(statement)) {
+        if (attempt(best.statements.with(at, simpler))) break;
+      }
     }
   }
   return best;

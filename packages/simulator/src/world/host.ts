@@ -122,6 +122,7 @@ export class Host implements Endpoint {
     const { traits, plantedFault } = setup;
     const behaviour = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
     const { scheduler } = world;
+
     this.world = world;
     this.number = number;
     this.setup = setup;
@@ -129,10 +130,12 @@ export class Host implements Endpoint {
     this.key = world.keyAt(traits.key);
     this.isCorrect = setup.createAdversary === undefined;
     if (!this.isCorrect) world.colluders.add(this.key);
+
     // Changing a `prng.fork` label changes the random numbers of every run.
     this.prng = world.prng.fork(`machine ${number}`);
     this.clock = new Clock(traits.clock.offset, traits.clock.driftPpm);
     this.resources = world.createResources();
+
     const diskTimer = {
       get now() {
         return scheduler.now;
@@ -140,6 +143,7 @@ export class Host implements Endpoint {
       after: (delay: SimTime, run: () => void) => scheduler.after(delay, () => this.onConsensusThread(run)),
     };
     this.disk = new Disk(diskTimer, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
+
     this.executor = new Executor(world.ledger, scheduler, this.prng.fork("executor"), traits.execution, {
       compute: (time, done) =>
         this.resources === undefined ? scheduler.after(time, done) : this.resources.executor.work(time, done),
@@ -157,6 +161,7 @@ export class Host implements Endpoint {
       world.chain,
       traits.archives === true ? undefined : world.params.retainedHeights,
     );
+
     this.truncation = new WalTruncator(this.disk, this.executor, this.prng, (delay, run) =>
       this.after(delay, run),
     );
@@ -274,10 +279,12 @@ export class Host implements Endpoint {
       });
     }
     if (isRejection(verified)) return;
+
     // M-4: a real host screens first. The order does not matter to the replica, and the checkers need every result.
     const needed =
       from === this || this.replica?.screen === undefined ? verified : this.replica.screen(verified);
     if (needed === undefined) return;
+
     const step = () =>
       this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
     if (this.resources === undefined || from === this) {
@@ -340,11 +347,16 @@ export class Host implements Endpoint {
     return { ...signer, sign };
   }
 
+  private signedParts(message: Message) {
+    if (message.kind === "custom") return message.signers;
+    const body = message.kind === "batch" ? message.batch : message;
+    return "signature" in body ? [body] : [];
+  }
+
   private reportSignature(message: Message): void {
     const { events } = this.world;
-    const body = message.kind === "batch" ? message.batch : message;
-    const signed = message.kind === "custom" ? message.signers : "signature" in body ? [body] : [];
-    if (signed.some((it) => this.freshSignatures.delete(it.signature))) {
+    const isFresh = this.signedParts(message).some((it) => this.freshSignatures.delete(it.signature));
+    if (isFresh) {
       events.emit({ at: events.at, host: this.number, kind: "signed", message });
     } else if (message.kind === "complaint") {
       events.emit({ at: events.at, host: this.number, kind: "complaintRepeated" });

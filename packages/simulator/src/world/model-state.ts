@@ -164,30 +164,38 @@ export class ModelLedger {
     return this.byRoot.get(bytesToKey(root));
   }
 
+  private settingsAfter(parent: ModelState, block: Block): ModelState["nextSettings"] {
+    let { nextSettings } = parent;
+    for (const { height, settings } of this.votes) {
+      if (height === block.height) nextSettings = { ...nextSettings, ...settings };
+    }
+    return nextSettings;
+  }
+
   private execute(parent: ModelState, block: Block): ModelState {
     const { mixer } = this;
     mixer.reset().absorb(parent.root).absorb(block.blockHash);
     const timers = runTimers(parent, block, mixer);
+
     const validators = block.epoch === parent.epoch ? parent.validators : parent.nextValidators;
     const changes = this.changes.filter((it) => it.height <= block.height);
     const suspended = this.suspendedAfter(parent, block, validators);
     const isPlanned = changes.some((it) => it.suspends && it.height === block.height);
     const suspends = isPlanned || suspended.length > parent.suspended.length;
+
     const joiners = this.joinersAfter(parent, block, changes, validators);
     const declared = block.transactions.flatMap(({ txid }) => this.transactions.readyBy(txid) ?? []);
     const ready = joiners
       .filter((it) => parent.ready.includes(it.key) || declared.includes(it.key))
       .filter((it) => block.horizon >= it.horizon + this.ttl)
       .map((it) => it.key);
+
     // A replaced validator stays until its replacement is ready.
     const present = [...validators, ...ready];
     const leavers = changes
       .filter((it) => it.joiner === undefined || present.includes(it.joiner))
       .flatMap((it) => (it.leaver === undefined ? [] : [it.leaver]));
-    let { nextSettings } = parent;
-    for (const { height, settings } of this.votes) {
-      if (height === block.height) nextSettings = { ...nextSettings, ...settings };
-    }
+
     const state = {
       height: block.height,
       epoch: block.epoch,
@@ -196,7 +204,7 @@ export class ModelLedger {
       timers,
       validators,
       nextValidators: nextValidatorSet(validators, ready, leavers),
-      nextSettings,
+      nextSettings: this.settingsAfter(parent, block),
       joiners,
       ready,
       suspended,

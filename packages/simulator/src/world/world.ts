@@ -231,6 +231,7 @@ export class World {
     this.encodes = setup.encodes;
     this.hardware = setup.hardware;
     this.quorumOf = setup.quorum;
+
     const prng = this.prng.fork("keys");
     const createKey = (): ValidatorKey => this.signatures.createKey(prng);
     const validators = Array.from({ length: setup.validators }, createKey).sort(compareBytes);
@@ -240,25 +241,22 @@ export class World {
     ];
     const digest = toDigest(prng.bytes(ROOT_BYTES));
     this.genesis = { digest, time: RUN_EPOCH, stateRoot: toDigest(prng.bytes(ROOT_BYTES)), validators };
-    const changes = setup.setChanges.map((it) => ({
-      ...it,
-      joiner: it.joiner === undefined ? undefined : this.keyAt(it.joiner),
-      leaver: it.leaver === undefined ? undefined : this.keyAt(it.leaver),
-    }));
-    const senderOf = (txid: Txid): Uint8Array => this.pool.find(txid)?.metadata.sender ?? NO_SENDER;
-    const keyOf = (number: number | undefined) => (number === undefined ? undefined : this.keyAt(number));
-    this.ledger = new ModelLedger(
-      this.genesis,
-      changes,
-      setup.params.ttl,
-      {
-        readyBy: (txid) => keyOf(readyJoiner(senderOf(txid))),
-        accusedBy: (txid) => keyOf(accusedKey(senderOf(txid))),
-      },
-      setup.settingsChanges,
-    );
+
+    this.ledger = this.createLedger(setup);
     this.network = new Network(this.scheduler, this.prng.fork("network"), setup.hosts, setup.links);
     this.events = new EventBus(this.scheduler);
+  }
+
+  private createLedger({ setChanges, params, settingsChanges }: WorldSetup): ModelLedger {
+    const keyOf = (number: number | undefined) => (number === undefined ? undefined : this.keyAt(number));
+    const changes = setChanges.map((it) => ({ ...it, joiner: keyOf(it.joiner), leaver: keyOf(it.leaver) }));
+
+    const senderOf = (txid: Txid): Uint8Array => this.pool.find(txid)?.metadata.sender ?? NO_SENDER;
+    const transactions = {
+      readyBy: (txid: Txid) => keyOf(readyJoiner(senderOf(txid))),
+      accusedBy: (txid: Txid) => keyOf(accusedKey(senderOf(txid))),
+    };
+    return new ModelLedger(this.genesis, changes, params.ttl, transactions, settingsChanges);
   }
 
   keyAt(number: number): ValidatorKey {

@@ -40,10 +40,13 @@ function parseJson(text: string): unknown {
   }
 }
 
+function timeFromNumber(value: number) {
+  return timeFromMs(value < MILLISECONDS_MIN ? Math.round(value * MS_PER_SECOND) : value);
+}
+
 function timeOf(value: unknown, field: string): Nanos {
-  const fromNumber = (it: number) => timeFromMs(it < MILLISECONDS_MIN ? Math.round(it * MS_PER_SECOND) : it);
   const time =
-    typeof value === "number" ? fromNumber(value) : typeof value === "string" && parseTimestamp(value);
+    typeof value === "number" ? timeFromNumber(value) : typeof value === "string" && parseTimestamp(value);
   if (typeof time === "bigint") return time;
   throw new PayloadError(`"${field}" must be an RFC 3339 timestamp, or Unix time in seconds or milliseconds`);
 }
@@ -52,13 +55,16 @@ function timeOf(value: unknown, field: string): Nanos {
 function* flatten(value: unknown, path: readonly string[], time: Nanos): Generator<Observation> {
   if (path.length > DEPTH_MAX) throw new PayloadError(`the JSON is nested deeper than ${DEPTH_MAX} levels`);
   if (typeof value === "number" && !Number.isFinite(value)) throw new PayloadError("a number is too large");
+
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") {
     const name = path.join(".");
     if (name.length > NAME_LENGTH_MAX) {
       throw new PayloadError(`a name has ${name.length} characters, but the limit is ${NAME_LENGTH_MAX}`);
     }
     yield { kind: "observation", time, name, value };
-  } else for (const [key, it] of Object.entries(value ?? {})) yield* flatten(it, [...path, key], time);
+  } else {
+    for (const [key, child] of Object.entries(value ?? {})) yield* flatten(child, [...path, key], time);
+  }
 }
 
 function parse({ format, name, timeField }: Subscription, { topic, payload, receivedAt }: Message) {
@@ -68,11 +74,16 @@ function parse({ format, name, timeField }: Subscription, { topic, payload, rece
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return [...flatten(value, [topicName], receivedAt)];
   }
+
   const fields = new Map<string, unknown>(Object.entries(value));
   const time = fields.has(timeField) ? timeOf(fields.get(timeField), timeField) : receivedAt;
   fields.delete(timeField);
+
   // `{"time": ..., "value": 21.5}` is the topic's own value.
-  const pathOf = (key: string) => (key === "value" ? [topicName] : name === undefined ? [key] : [name, key]);
+  const pathOf = (key: string) => {
+    if (key === "value") return [topicName];
+    return name === undefined ? [key] : [name, key];
+  };
   return [...fields].flatMap(([key, it]) => [...flatten(it, pathOf(key), time)]);
 }
 

@@ -73,6 +73,7 @@ export async function readAgent(
   const { signal } = context;
   const position = decodePosition(context.position);
   const machine = new MachineState(position.machine);
+
   const commit = async ({ instanceId, next, readings }: Page, gap?: string): Promise<Cursor> => {
     const items = machine.apply(readings.map((it) => it.reading));
     const time = items.find((it) => it.kind === "observation")?.time ?? now();
@@ -81,12 +82,14 @@ export async function readAgent(
     await context.commit({ items: [...gaps, ...items], position: encodePosition(saved) });
     return { instanceId, next };
   };
+
   let agent = await AgentClient.probe(url, deviceName, signal);
   // The first run starts at the present. The cycles in the agent's buffer may belong to earlier jobs.
   let cursor =
     position.agent === undefined
       ? await commit(await agent.current())
       : { instanceId: position.agent.instanceId, next: BigInt(position.agent.next) };
+
   while (!signal.aborted) {
     const page = await nextPage(agent, cursor);
     if (page === undefined) {
@@ -96,6 +99,7 @@ export async function readAgent(
       cursor = await commit(resumed, resumed.gap);
       continue;
     }
+
     const hasAdvanced = page.next > cursor.next;
     if (hasAdvanced) cursor = await commit(page);
     if (!hasAdvanced || page.next > page.last) {

@@ -29,6 +29,13 @@ function formOf({ attributes }: XmlElement): DataItem["form"] {
   return attributes.get("type") === "MESSAGE" ? "message" : "value";
 }
 
+/** Gives each alias to the first item of its type, unless an item already has that name. */
+function aliasesOf(elements: readonly XmlElement[], nameOf: (element: XmlElement) => string) {
+  const unused = ALIASES.filter(([, alias]) => !elements.some((it) => nameOf(it).toLowerCase() === alias));
+  const firstOfType = (type: string) => elements.find((it) => it.attributes.get("type") === type);
+  return new Map(unused.map(([type, alias]) => [firstOfType(type), alias]));
+}
+
 function readDevice(source: string, device: XmlElement): Device {
   const elements = descendants(device, "DataItem");
   const named = Map.groupBy(elements, (it) => it.attributes.get("name"));
@@ -36,17 +43,15 @@ function readDevice(source: string, device: XmlElement): Device {
     const name = attributes.get("name");
     return (named.get(name)?.length === 1 ? name : undefined) ?? attributes.get("id") ?? "";
   };
+
   for (const element of elements) {
     const { length } = nameOf(element);
     if (length <= NAME_LENGTH_MAX) continue;
     const problem = `a data item's name has ${length} characters, but the limit is ${NAME_LENGTH_MAX}`;
     throw malformedInput(source, element.line, problem, "Shorten it in the agent's Devices.xml.");
   }
-  const aliases = new Map(
-    ALIASES.filter(([, alias]) => !elements.some((it) => nameOf(it).toLowerCase() === alias)).map(
-      ([type, alias]) => [elements.find((it) => it.attributes.get("type") === type), alias],
-    ),
-  );
+
+  const aliases = aliasesOf(elements, nameOf);
   const items = new Map<string, DataItem>();
   // Later keys replace earlier ones, so an id takes precedence.
   const keys = [
@@ -60,6 +65,7 @@ function readDevice(source: string, device: XmlElement): Device {
       if (key) items.set(key, { name: nameOf(element), alias: aliases.get(element), form: formOf(element) });
     }
   }
+
   return { name: device.attributes.get("name") ?? "", uuid: device.attributes.get("uuid") ?? "", items };
 }
 

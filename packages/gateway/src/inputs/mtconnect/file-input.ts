@@ -52,17 +52,21 @@ export async function readLog(options: FileOptions, context: InputContext): Prom
   const machine = new MachineState(saved);
   const names = device === undefined ? [deviceName ?? []].flat() : [device.name, device.uuid];
   const parser = new ShdrParser(device, names, log?.terminator);
+
   while (!signal.aborted) {
-    const chunk = await (followMs === undefined ? replayChunk : followChunk)(path, log);
+    const readChunk = followMs === undefined ? replayChunk : followChunk;
+    const chunk = await readChunk(path, log);
     if (chunk === undefined || chunk.bytes.length === 0) {
       if (followMs === undefined) return;
       await sleep(followMs, undefined, { signal }).catch(() => undefined);
       continue;
     }
+
     const items = machine.apply(readingsOf(parser, chunk));
     const time = items.find((it) => it.kind === "observation")?.time ?? now();
     const reason = `${path} was replaced, and no rotated copy has the rest of it after line ${log?.lines}`;
     const gaps: readonly Item[] = chunk.followsGap === true ? [{ kind: "gap", time, reason }] : [];
+
     log = { ...chunk.end, terminator: parser.terminator };
     await context.commit({
       items: [...gaps, ...items],
@@ -77,8 +81,10 @@ export async function readSavedStreams(options: FileOptions, context: InputConte
   const bytes = readDocument(path);
   const document = createHash("sha256").update(bytes).digest("hex");
   if (document === position.document) return;
+
   const { devices } = readStreams(path, parseXml(path, bytes), device);
   const { readings } = chooseDevice(path, devices, device?.name ?? deviceName);
+
   const machine = new MachineState(position.machine);
   const items = machine.apply(readings.map((it) => it.reading));
   await context.commit({ items, position: encodePosition({ machine: machine.save(), document }) });

@@ -59,6 +59,7 @@ export class ShdrParser {
     const readings: Reading[] = [];
     const reject = (problem: string) =>
       readings.push({ kind: "malformed", reason: `${place}: ${problem}`, data: line });
+
     if (this.terminator !== undefined) {
       // A timestamp ends the document too. Otherwise one cut-off document would hide the rest of the log.
       if (time === undefined && text !== this.terminator) return [];
@@ -68,8 +69,10 @@ export class ShdrParser {
       this.terminator = undefined;
       if (time === undefined) return [];
     }
+
     // Lines that start with "*" are commands to the agent, such as "* PONG".
     if (text === "" || text.startsWith("*")) return [];
+
     const defect =
       time === undefined
         ? `expected a timestamp such as 2024-05-01T08:00:00Z, got ${excerpt(fields[0] ?? "")}`
@@ -102,9 +105,11 @@ export class ShdrParser {
   ): string | { readonly readings: readonly Reading[]; readonly next: number } {
     const field = fields[at] ?? "";
     if (field === "") return `field ${at + 1} should be a key, but is empty`;
+
     const key = this.ownKey(field);
     const known = this.device?.items.get(key ?? "");
     const { name = key ?? "", alias, form = guessForm(fields, at) } = known ?? {};
+
     if (form === "condition") {
       const [level = "", nativeCode = "", , , ...message] = fields.slice(at + 1);
       const state = conditionStateOf(level);
@@ -121,6 +126,7 @@ export class ShdrParser {
       } as const;
       return { readings: key === undefined ? [] : [reading], next: fields.length };
     }
+
     const last = at + FIELD_COUNTS[form];
     const value = fields[last];
     if (value === undefined) return `the key ${excerpt(field)} has no value`;

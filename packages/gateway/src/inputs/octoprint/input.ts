@@ -35,11 +35,13 @@ async function readMachineKeys(section: ConfigSection) {
 export const configureOctoPrint: ConfigureInput = async (section) => {
   const url = section.url("url") ?? section.missing("url");
   if (new URL(url).username !== "") section.fail("url", "the URL must not contain a user name or password");
+
   const apiKey = readSecret(section, "api-key-file") ?? section.missing("api-key-file");
   const options = readOptions(section);
   const machineKeys = await readMachineKeys(section);
   const interval =
     section.duration("poll-interval", POLL_INTERVAL.min, POLL_INTERVAL.max) ?? POLL_INTERVAL.default;
+
   return {
     source: url,
     isFinite: false,
@@ -47,6 +49,7 @@ export const configureOctoPrint: ConfigureInput = async (section) => {
       const { ledger, signal } = context;
       const printer = new OctoPrintApi(url, apiKey, signal);
       const controller = new PrintController(printer, ledgerJobSource(ledger, machineKeys), options, context);
+
       try {
         for (let isFirst = true; ; isFirst = false) {
           await controller.poll();

@@ -26,16 +26,21 @@ export interface JobSource {
 const GCODE_MEDIA_TYPE = "text/x-gcode";
 const GCODE_MIB_MAX = 256;
 
-async function findGcode(client: TaskClient, { version, settingsDigest }: MachineJob): Promise<GcodeFile> {
+async function listGcodeFiles(client: TaskClient, version: MachineJob["version"]) {
+  const attached = await client.get(attachments, { kind: "version", id: version });
+
   const found: (GcodeFile & { readonly size: number })[] = [];
-  for (const { role, digest, file: id } of (await client.get(attachments, {
-    kind: "version",
-    id: version,
-  })) ?? []) {
+  for (const { role, digest, file: id } of attached ?? []) {
     if (role !== "content" && role !== "representation") continue;
     const { mediaType, size } = await client.require(files, id);
     if (mediaType === GCODE_MEDIA_TYPE) found.push({ id, digest, size });
   }
+  return found;
+}
+
+async function findGcode(client: TaskClient, { version, settingsDigest }: MachineJob): Promise<GcodeFile> {
+  const found = await listGcodeFiles(client, version);
+
   // G-code for another printer model can damage this one, so the gateway never guesses.
   const file = found.length === 1 ? found[0] : found.find((it) => equalBytes(it.digest, settingsDigest));
   if (file === undefined) {
@@ -46,6 +51,7 @@ async function findGcode(client: TaskClient, { version, settingsDigest }: Machin
         : "Abort the job, and choose one with `touchmark production job create --settings FILE`.",
     );
   }
+
   if (file.size > GCODE_MIB_MAX * 2 ** 20) {
     throw new InputError(`its G-code is larger than ${GCODE_MIB_MAX} MiB`, "Print it without the gateway.");
   }
@@ -66,6 +72,7 @@ async function fetchGcode(
     }
   };
   await fetchFile(client, { file: file.id, machineKeys, save });
+
   if (equalBytes(hash.digest(), file.digest)) return new Blob(parts);
   throw new InputError(
     `${shortId("file", file.id)} does not have the design's digest ${bytesToHex(file.digest)}`,

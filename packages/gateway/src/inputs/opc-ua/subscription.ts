@@ -123,6 +123,7 @@ export async function* subscribe(
     maxNotificationsPerPublish: 0,
     publishingEnabled: true,
   });
+
   const queue = new NotificationQueue();
   const silenceMs = subscription.publishingInterval * subscription.maxKeepAliveCount * SILENT_PERIODS_MAX;
   const watchdog = setTimeout(
@@ -131,15 +132,18 @@ export async function* subscribe(
   );
   const onAbort = () => queue.fail(signal.reason);
   signal.addEventListener("abort", onAbort);
+
   subscription.on("raw_notification", () => watchdog.refresh());
   // The library's `changed` events wait for structures to be decoded, so they can be out of order.
   subscription.on("received_notifications", (message) => queue.add(message));
   subscription.on("terminated", () => queue.fail(new Error("the server ended the subscription")));
   subscription.on("error", (error) => queue.fail(error));
+
   try {
     signal.throwIfAborted();
     const handles = await monitor(subscription, targets, options);
     options.log.info(`subscribed to ${handles.length} ${handles.length === 1 ? "variable" : "variables"}`);
+
     for (let variablesMin = handles.length; ; variablesMin = 1) {
       const values = await queue.take(variablesMin);
       await promoteOpaqueStructure(session, [...values.values()].flat());

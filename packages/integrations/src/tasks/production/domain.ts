@@ -37,6 +37,7 @@ function traceOperation(): Operation {
     isComplete: { type: "boolean" },
     warnings: arrayOf(TEXT),
   };
+
   return operation({
     ...reading("production", "trace", "getTrace", "Trace a batch to its customers or its suppliers"),
     description:
@@ -56,9 +57,14 @@ function traceOperation(): Operation {
       // Concurrent reads must not share an entry of the spool on disk.
       const client = new TaskClient({ ...call.client.options, spool: undefined, localKey: undefined });
       const found = await traceGoods(client, goods, { ...options, isSingleLot: scope === "lot" });
+
       const context = { client, reads: new Map() };
-      const [items, customers]: [unknown[], unknown[]] = [[], []];
-      for (const it of found.nodes.values()) items.push(await node.write(toJson(traceNode, it), context));
+      const items: unknown[] = [];
+      for (const traced of found.nodes.values()) {
+        items.push(await node.write(toJson(traceNode, traced), context));
+      }
+
+      const customers: unknown[] = [];
       for (const { customer, product, quantity, unit } of found.customers ?? []) {
         const value = {
           customer: customer.id,
@@ -69,6 +75,7 @@ function traceOperation(): Operation {
         };
         customers.push(await row.write(toJson(customerGoods, value), context));
       }
+
       return {
         roots: found.roots,
         items,
