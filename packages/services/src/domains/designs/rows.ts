@@ -47,20 +47,18 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     };
 
     const owner = subjectOwner(state, { kind: "version", id });
+    // PT-4: only a part's owner may search its suppliers' numbers.
+    const ownerReaders =
+      part === undefined
+        ? { designer: owner }
+        : { partOwner: owner, authors: undefined, confirmedAuthors: undefined };
 
     return {
       version: id,
       listing: {
         part: part && { label: partLabel(part), name: part.name },
         words: part === undefined ? [] : supplierNumbers(state, id),
-        readers: {
-          contester: undefined,
-          arbiter: undefined,
-          // PT-4: only a part's owner may search its suppliers' numbers.
-          ...(part === undefined
-            ? { designer: owner }
-            : { partOwner: owner, authors: undefined, confirmedAuthors: undefined }),
-        },
+        readers: { contester: undefined, arbiter: undefined, ...ownerReaders },
       },
       parties: {
         owner,

@@ -75,7 +75,6 @@ async function ranksOf(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
     licence && labelTerm("licence", licence),
     format && labelTerm("format", format),
   ].filter((it) => it !== undefined);
-
   if (words.length + labels.length > TERMS_MAX) {
     throw new Problem("PARAMETER_INVALID", `A search can have at most ${TERMS_MAX} words and filters.`);
   }

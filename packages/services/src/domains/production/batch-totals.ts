@@ -104,8 +104,8 @@ async function readFlows(
         flows[side].push(row);
         const kind = textIn(row, "kind");
         const target = textIn(row, "target");
-
         if (lots.has(target)) continue;
+
         const isOfBatch =
           WITHIN_BATCH.includes(kind) ||
           (kind === "merged" && batchKeyOf(state, company, storedId("lot", target)) === key);

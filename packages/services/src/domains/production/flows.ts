@@ -120,7 +120,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   return portionFlow(event);
 }
 
-/** The flow of an event that takes a portion out of a lot. */
+/** The flow of an event that moves a portion of a lot. */
 function portionFlow(event: Named): Flow | undefined {
   if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted")) {
     return undefined;

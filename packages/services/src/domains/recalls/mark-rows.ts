@@ -131,8 +131,7 @@ export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
     // An installed part is reported through its top-level assembly.
     const isWaiting =
       !isResolved(decision) && (isInPart || remedy === undefined) && ["MADE", "LIVE"].includes(unit.status);
-    const otherwise = isInPart ? IN_PART : unit.status;
-    const row = rowOf(recall, remedy ?? otherwise);
+    const row = rowOf(recall, remedy ?? (isInPart ? IN_PART : unit.status));
     return partyRows(row, [unit.maker, owner, custodian], isWaiting ? [owner, custodian] : []);
   });
 

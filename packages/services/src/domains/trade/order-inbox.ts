@@ -51,9 +51,7 @@ export function* orderEntries(
   // The entry ends with the first sub-order or job, because the maker may make the parts itself.
   const mustSourceParts =
     next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined;
-  if (mustSourceParts) {
-    yield beforeShipping(ctx, next, "order.sourceParts");
-  }
+  if (mustSourceParts) yield beforeShipping(ctx, next, "order.sourceParts");
   if (isInProduction(order)) yield* productionEntries(ctx, next, steps);
   if (next.can("deliver")) yield next.entry("order.deliver");
 
