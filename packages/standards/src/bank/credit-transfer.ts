@@ -27,6 +27,7 @@ export function creditTransferXml(transfer: CreditTransfer): string {
   const isSepa = currency === "EUR";
   const totals = [leaf("NbOfTxs", "1"), leaf("CtrlSum", amount)];
   const bank = leaf("BICFI", debtor.bic) ?? element("Othr", leaf("Id", "NOTPROVIDED"));
+
   const header = element(
     "GrpHdr",
     leaf("MsgId", id),
@@ -34,6 +35,7 @@ export function creditTransferXml(transfer: CreditTransfer): string {
     ...totals,
     element("InitgPty", leaf("Nm", debtor.holder)),
   );
+
   const payment = element(
     "CdtTrfTxInf",
     element("PmtId", leaf("InstrId", id), leaf("EndToEndId", id)),
@@ -42,6 +44,7 @@ export function creditTransferXml(transfer: CreditTransfer): string {
     element("CdtrAcct", element("Id", leaf("IBAN", creditor.iban))),
     element("RmtInf", leaf("Ustrd", transfer.remittance)),
   );
+
   const block = element(
     "PmtInf",
     leaf("PmtInfId", id),
@@ -57,5 +60,6 @@ export function creditTransferXml(transfer: CreditTransfer): string {
     leaf("ChrgBr", isSepa ? "SLEV" : "SHAR"),
     payment,
   );
+
   return iso20022Document("pain.001.001.09", element("CstmrCdtTrfInitn", header, block));
 }

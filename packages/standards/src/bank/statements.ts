@@ -181,14 +181,17 @@ export class StatementReader {
     // Version 7 moved the status into `Cd`.
     const status = textAt(entry, "Sts", "Cd") ?? this.onlyChild(entry, "Sts").text;
     if (status === "INFO") return [];
+
     const details = descendants(entry, "TxDtls");
     const batches = descendants(entry, "Btch");
     const entryReference = referenceAt(entry, "AcctSvcrRef");
     if ((entryReference?.length ?? 0) > SHARED_CHARACTERS_MAX) {
       this.fail(entry, `<AcctSvcrRef> has more than ${SHARED_CHARACTERS_MAX} characters`);
     }
+
     const isCollected = isDirectDebit(entry);
     const isReversed = ["true", "1"].includes(textAt(entry, "RvslInd") ?? "") || isReturn(entry);
+    const counterparty = isCredit ? "Dbtr" : "Cdtr";
     const transaction = (amount: BankAmount, detail?: XmlElement, index = 0): BankTransaction => ({
       amount,
       isCredit,
@@ -201,18 +204,16 @@ export class StatementReader {
       detail: entryReference === undefined ? 0 : index,
       details: entryReference === undefined || detail === undefined ? 1 : details.length,
       isUnsplitBatch: false,
-      ...describe(detail, undefined, isCredit ? "Dbtr" : "Cdtr"),
+      ...describe(detail, undefined, counterparty),
     });
+
     const announced = batches.reduce((count, it) => count + Number(textAt(it, "NbOfTxs") ?? 1), 0);
-    // The amount of a single detail can be in another currency, or include charges. The entry has what was booked.
-    if (details.length <= 1 && !(announced > 1)) {
-      return [
-        {
-          ...transaction(total, details[0]),
-          ...describe(details[0], entry, isCredit ? "Dbtr" : "Cdtr"),
-        },
-      ];
+    const isBatch = details.length > 1 || announced > 1;
+    if (!isBatch) {
+      // The amount of a single detail can be in another currency, or include charges. The entry has what was booked.
+      return [{ ...transaction(total, details[0]), ...describe(details[0], entry, counterparty) }];
     }
+
     const parts = details.flatMap((detail, index) => {
       const amount = this.shareOf(detail, total.currency, isCredit);
       return amount === undefined ? [] : [transaction(amount, detail, index)];

@@ -100,24 +100,27 @@ function filtersOf(name: string, values: readonly string[]): readonly EpcisFilte
   }
   // In EPCIS, false means that the parameter has no effect.
   if (name === "EXISTS_errorDeclaration") {
-    return choose(name, single(name, values), ["true", "false"]) === "true"
-      ? [{ kind: "exists", field: "errorDeclarationTime" }]
-      : [];
+    const mustExist = choose(name, single(name, values), ["true", "false"]) === "true";
+    return mustExist ? [{ kind: "exists", field: "errorDeclarationTime" }] : [];
   }
+
   const [, prefix = "", field = ""] = /^([A-Z]+)_(.+)$/.exec(name) ?? [];
-  const operator = OPERATORS.get(prefix);
   const fields = MATCHED_FIELDS.get(field);
   if (prefix === "MATCH" && fields !== undefined) {
     // A search reads all serial numbers of a GTIN each time that it is listed.
     const identifiers = [...new Set(values.map((it) => matchValue(name, it)))];
     return [{ kind: "match", fields, values: identifiers, classes: identifiers.filter(isGtinClass) }];
   }
+
+  const operator = OPERATORS.get(prefix);
   const isTimeBound = TIME_FIELDS.includes(field) && (prefix === "GE" || prefix === "LT");
   if (operator !== undefined && (field === "quantity" || isTimeBound)) {
     return [comparison(name, field, operator, single(name, values))];
   }
+
   const filter = prefix === "EQ" ? equalityFilter(name, field, values) : undefined;
   if (filter !== undefined) return [filter];
+
   throw new InputError(
     `the query parameter ${quote(name)} is not supported`,
     "See the list in Touchmark's EPCIS guide.",
@@ -142,18 +145,21 @@ function checkSizes(parameters: EpcisParameters): void {
 
 export function parseEpcisQuery(parameters: EpcisParameters): EpcisQuery {
   checkSizes(parameters);
+
   const control = <T>(name: string, parse: (name: string, text: string) => T) => {
     const values = parameters.filter((it) => it[0] === name).flatMap((it) => it[1]);
     return values.length === 0 ? undefined : parse(name, single(name, values));
   };
   const count = (name: string, text: string) =>
     /^[1-9]\d{0,8}$/.test(text) ? Number(text) : invalid(name, text, "a positive integer");
+
   const orderBy = control("orderBy", (name, text) =>
     choose(name, text, ["eventTime", "recordTime"] as const),
   );
   const direction = control("orderDirection", (name, text) => choose(name, text, ["ASC", "DESC"]));
   const eventCountLimit = control("eventCountLimit", count);
   const maxEventCount = control("maxEventCount", count);
+
   if (orderBy === undefined && (direction !== undefined || eventCountLimit !== undefined)) {
     throw new InputError("orderDirection and eventCountLimit need orderBy", "Add orderBy.", "QUERY_INVALID");
   }
@@ -164,6 +170,7 @@ export function parseEpcisQuery(parameters: EpcisParameters): EpcisQuery {
       "QUERY_INVALID",
     );
   }
+
   const filters = parameters.flatMap(([name, values]) =>
     CONTROLS.includes(name) ? [] : filtersOf(name, values),
   );

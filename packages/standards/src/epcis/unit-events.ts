@@ -48,6 +48,11 @@ function encoding(event: EventOf<"unit.gtinAssigned" | "unit.gtinRemoved">): Jso
   return { "touchmark:record": recordUri("unit", event.unit), "touchmark:gs1Identifier": identifier };
 }
 
+function workStep(work: EventOf<"service.recorded">["work"]): string {
+  if (work === "inspection") return "inspecting";
+  return work === "process" ? "other" : "repairing";
+}
+
 const FLAG_DISPOSITIONS = { none: "active", stolen: "stolen", lost: "unknown" };
 
 export const UNIT_MAPPINGS: Mappings = {
@@ -89,7 +94,7 @@ export const UNIT_MAPPINGS: Mappings = {
   "unit.remanufactured": observed("repairing", "conformant"),
   "service.recorded": (it, facts) =>
     unitEvent(facts, it.unit, {
-      ...step(it.work === "inspection" ? "inspecting" : it.work === "process" ? "other" : "repairing"),
+      ...step(workStep(it.work)),
       "touchmark:work": it.work,
     }),
   "service.damageReported": observed("inspecting", "damaged"),

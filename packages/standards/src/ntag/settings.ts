@@ -58,12 +58,14 @@ export function tagSettings({ url, isPlain, hasTamperLoop }: TagOptions): TagSet
       "Expected an HTTP or HTTPS URL without a query, such as https://tags.example.com/ntag.",
     );
   }
+
   const query = [
     isPlain ? `uid=${zeros(UID_BYTES)}&ctr=${zeros(COUNTER_BYTES)}` : `picc_data=${zeros(BLOCK_BYTES)}`,
     ...(hasTamperLoop ? [`enc=${zeros(BLOCK_BYTES)}`] : []),
     `cmac=${zeros(MAC_BYTES)}`,
   ];
   const template = `${parsed.href}?${query.join("&")}`;
+
   const scheme = `${parsed.protocol}//`;
   const templateOffset = NDEF_HEADER_BYTES - scheme.length;
   const offsetOf = (name: string) => templateOffset + template.lastIndexOf(`${name}=`) + name.length + 1;

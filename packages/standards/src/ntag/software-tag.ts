@@ -47,6 +47,7 @@ export function tapSoftwareTag(before: SoftwareTag): { readonly url: string; rea
   if (before.counter === COUNTER_MAX) {
     throw new InputError("the tag's counter has reached its maximum", "Replace the tag.");
   }
+
   const tag = { ...before, counter: before.counter + 1 };
   const { template, templateOffset, picc, fileData, macInputOffset, macOffset } = tagSettings(tag);
   let url = template;
@@ -54,16 +55,20 @@ export function tapSoftwareTag(before: SoftwareTag): { readonly url: string; rea
     const at = offset - templateOffset;
     url = url.slice(0, at) + bytesToHex(bytes).toUpperCase() + url.slice(at + 2 * bytes.length);
   };
-  if ("dataOffset" in picc) mirror(picc.dataOffset, encryptPiccData(tag.metaReadKey, tag));
-  else {
+
+  if ("dataOffset" in picc) {
+    mirror(picc.dataOffset, encryptPiccData(tag.metaReadKey, tag));
+  } else {
     mirror(picc.uidOffset, tag.uid);
     mirror(picc.counterOffset, numberToBytesBE(tag.counter, COUNTER_BYTES));
   }
+
   if (fileData !== undefined) {
     const status = LOOP_STATUS[tag.isLoopOpen ? "open" : "closed"].repeat(2);
     const plainText = utf8ToBytes(status.padEnd(BLOCK_BYTES, "0"));
     mirror(fileData.offset, fileDataCipher(tag.fileReadKey, tag).encrypt(plainText));
   }
+
   const macInput = url.slice(macInputOffset - templateOffset, macOffset - templateOffset);
   mirror(macOffset, sunMac(tag.fileReadKey, tag, macInput));
   return { url, tag };

@@ -86,9 +86,11 @@ export async function deriveCredential(input: CredentialInput, publicKey: Uint8A
   if (!("unit" in source.subject)) {
     throw new InputError("the ledger proof is that of a seal", "Use the proof of the seal's unit.");
   }
+
   const passport = await readProvenPassport(source, source.subject.unit);
   const { product, time, chainId } = passport;
   const { party, role } = await issuerOf(source, passport, publicKey, endorsement);
+
   const credential = {
     "@context": CONTEXTS,
     type: ["DigitalProductPassport", "VerifiableCredential"],
@@ -115,6 +117,7 @@ export async function deriveCredential(input: CredentialInput, publicKey: Uint8A
       },
     ],
   };
+
   const contents: CredentialContents = { passport, did, role, party };
   return { credential, contents };
 }

@@ -59,6 +59,7 @@ async function verifySignature(jwt: string, resolve: VerifyOptions["resolve"]) {
 export async function verifyCredential(jwt: string, options: VerifyOptions): Promise<CredentialContents> {
   const { trusted, crypto, resolve } = options;
   const { did, publicKey, credential } = await verifySignature(jwt, resolve);
+
   const evidence = field(credential, "evidence", "0");
   const proof = field(evidence, "ledgerProof");
   if (proof === undefined) throw invalid("the credential carries no ledger proof");
@@ -68,23 +69,26 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
       "Verify it with the release of Touchmark that issued it.",
     );
   }
+
   const productUrl = field(credential, "credentialSubject", "product", "id");
   const baseUrl = typeof productUrl === "string" ? baseUrlOf(productUrl) : undefined;
   if (baseUrl === undefined) throw invalid("the credential's product id is not the address of a passport");
   const stated = field(evidence, "endorsement");
   const endorsement = typeof stated === "string" ? stated : undefined;
-  const derived = await deriveCredential(
-    { proof, trusted, crypto, did, baseUrl, endorsement },
-    publicKey,
-  ).catch((error: unknown) => {
-    if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
-    if (error.code === "CLIENT_OUTDATED") throw error;
-    throw invalid(
-      `the credential's ledger proof is invalid: ${error.message}`,
-      "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",
-    );
-  });
+
+  const input = { proof, trusted, crypto, did, baseUrl, endorsement };
+  const derived = await deriveCredential(input, publicKey).catch(rethrowProofError);
   const difference = firstDifference(derived.credential, credential)?.slice(0, PATH_CHARACTERS_MAX);
   if (difference !== undefined) throw invalid(`the ledger proof does not support the claim at ${difference}`);
   return derived.contents;
+}
+
+/** Reports a fault in the ledger proof as an invalid credential. Other errors pass unchanged. */
+function rethrowProofError(error: unknown): never {
+  if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
+  if (error.code === "CLIENT_OUTDATED") throw error;
+  throw invalid(
+    `the credential's ledger proof is invalid: ${error.message}`,
+    "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",
+  );
 }

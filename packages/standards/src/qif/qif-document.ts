@@ -82,6 +82,7 @@ class QifReader {
   read(): QifDocument {
     const { root, source } = this;
     if (root.name !== "QIFDocument") this.fail(root, `expected <QIFDocument>, found <${root.name}>`);
+
     const section = (name: string) => childAt(root, "Characteristics", name)?.children ?? [];
     const items = section("CharacteristicItems");
     // QIF 3 renamed several elements.
@@ -94,17 +95,20 @@ class QifReader {
       ...components,
     ]);
     this.readCharacteristics(items);
+
     const results = new Map<string, PartialResult>();
     const unidentifiedLines: number[] = [];
     for (const element of descendants(measured, "MeasurementResults")) {
       const serial = this.serialOf(element);
-      if (serial === undefined) unidentifiedLines.push(element.line);
-      else {
-        const result = results.get(serial) ?? { serial, verdict: undefined, values: new Map() };
-        results.set(serial, result);
-        this.addResults(result, element);
+      if (serial === undefined) {
+        unidentifiedLines.push(element.line);
+        continue;
       }
+      const result = results.get(serial) ?? { serial, verdict: undefined, values: new Map() };
+      results.set(serial, result);
+      this.addResults(result, element);
     }
+
     const assumed = [...this.units.assumed].join(" and ");
     const warning = `${source} does not state its units, so its values are read as ${assumed}. If that is wrong, give the QIF units.`;
     const characteristics = [...this.characteristics.values()];

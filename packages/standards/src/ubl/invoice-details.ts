@@ -84,12 +84,14 @@ export function detailsOf(charge: Charge, parties: Parties): InvoiceDetails {
       `If one ${code} equals one unit of such a currency, add a line such as "${code}: EUR" under \`currencies\`.`,
     );
   }
+
   const seller = partyOf(parties, "seller", charge.seller);
   const buyer = partyOf(parties, "buyer", charge.buyer);
   const payee = charge.payee && {
     id: charge.payee.id,
     name: findParty(parties, charge.payee)?.name ?? charge.payee.name,
   };
+
   // UBL-SR-19 forbids a payee with the seller's name, such as another account of the same company.
   const details = {
     seller,

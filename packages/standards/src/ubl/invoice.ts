@@ -170,10 +170,12 @@ export function ublInvoice(charge: Charge, parties: Parties, number = charge.id)
       `Use 1 to ${NUMBER_CHARACTERS_MAX} printable characters, such as 2027-0042.`,
     );
   }
+
   const { seller, buyer, payee, vat, currency } = detailsOf(charge, parties);
   const totals = totalsOf(charge, vat.rateBps);
   const money: Money = (name, amount) =>
     leaf(name, decimalText(amount, totals.decimals), { currencyID: currency });
+
   const { code } = charge.currency;
   const notes = [
     ...charge.notes,
@@ -181,6 +183,7 @@ export function ublInvoice(charge: Charge, parties: Parties, number = charge.id)
   ];
   const kind = charge.credits === undefined ? INVOICE : CREDIT_NOTE;
   const credited = identified("cac:InvoiceDocumentReference", charge.credits);
+
   const invoice = element(
     kind.root,
     leaf("cbc:CustomizationID", "urn:cen.eu:en16931:2017"),
@@ -196,16 +199,18 @@ export function ublInvoice(charge: Charge, parties: Parties, number = charge.id)
     element("cac:AccountingCustomerParty", party(buyer, vat)),
     payee && payeeParty(payee),
     delivery(charge, vat),
-    charge.isPaidOutside
-      ? undefined
-      : element(
-          "cac:PaymentMeans",
-          leaf("cbc:PaymentMeansCode", MUTUALLY_DEFINED_PAYMENT, { name: "Touchmark ledger" }),
-          leaf("cbc:PaymentID", charge.id),
-        ),
+    charge.isPaidOutside ? undefined : ledgerPaymentMeans(charge),
     element("cac:PaymentTerms", leaf("cbc:Note", charge.paymentTerms)),
     ...amounts(totals, vat, money),
     ...documentLines(kind, totals, vat, currency),
   );
   return xmlDocument({ ...invoice, attributes: { xmlns: `${SCHEMA}:${kind.root}-2`, ...NAMESPACES } });
+}
+
+function ledgerPaymentMeans(charge: Charge) {
+  return element(
+    "cac:PaymentMeans",
+    leaf("cbc:PaymentMeansCode", MUTUALLY_DEFINED_PAYMENT, { name: "Touchmark ledger" }),
+    leaf("cbc:PaymentID", charge.id),
+  );
 }

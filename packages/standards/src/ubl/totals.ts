@@ -92,6 +92,7 @@ function agreedNetAmounts({ lines, allowances }: Charge, rateBps: number, scale:
 export function totalsOf(charge: Charge, rateBps: number): Totals {
   const { currency, total, paid, allowances: deductions } = charge;
   checkRate(charge, rateBps);
+
   const decimals = Math.min(currency.decimals, DECIMALS_MAX);
   const scale = 10n ** BigInt(currency.decimals - decimals);
   const exact = (label: string, amount: number) => {
@@ -103,6 +104,7 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     );
   };
   const netOf = (amount: number | bigint) => divide(BigInt(amount) * BPS, (BPS + BigInt(rateBps)) * scale);
+
   const gross = exact("total", total);
   const agreed = agreedNetAmounts(charge, rateBps, scale);
   const agreedNet = agreed?.reduce((sum, it) => sum + it, 0n) ?? 0n;
@@ -113,6 +115,7 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     agreed !== undefined && Math.abs(Number(difference)) <= ROUNDING_PER_LINE_MAX * agreed.length;
   const net = isAgreed ? agreedNet : netOf(total);
   const rounding = isAgreed ? difference : 0n;
+
   // Rounding the running sum keeps the line equal to the net total plus the allowances.
   let subtotal = total;
   let line = net;
@@ -122,13 +125,16 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     line = netOf(subtotal);
     return { reason, amount: line - before };
   });
+
   let charged = 0;
-  const lines = charge.lines.map((it, at) => {
+  const lines = charge.lines.map((chargeLine, at) => {
     const before = netOf(charged);
-    charged = at === charge.lines.length - 1 ? subtotal : charged + (it.amount ?? 0);
+    const isLast = at === charge.lines.length - 1;
+    charged = isLast ? subtotal : charged + (chargeLine.amount ?? 0);
     const amount = (isAgreed ? agreed[at] : undefined) ?? netOf(charged) - before;
-    return { line: it, amount, ...priceOf(it, amount, decimals, netOf) };
+    return { line: chargeLine, amount, ...priceOf(chargeLine, amount, decimals, netOf) };
   });
+
   return {
     decimals,
     line,

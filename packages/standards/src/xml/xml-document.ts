@@ -42,16 +42,20 @@ export function parseXml(source: string, bytes: Uint8Array): XmlElement {
   const fail = (problem: string): never => {
     throw malformedInput(source, parser.line + 1, problem, "Check that the XML document is complete.");
   };
-  const roots: XmlElement[] = [];
-  const open: OpenElement[] = [];
-  let count = 0;
+
   parser.onerror = (error) => fail(`malformed XML: ${error.message.split("\n")[0]}`);
   // Entities can exhaust memory or read files.
   parser.ondoctype = () => fail("<!DOCTYPE> is not allowed");
   parser.onsgmldeclaration = () => fail("declarations such as <!ENTITY> are not allowed");
+
+  const roots: XmlElement[] = [];
+  const open: OpenElement[] = [];
+  let count = 0;
   parser.onopentagstart = (tag) => {
     if (open.length === DEPTH_MAX) fail(`elements are nested more than ${DEPTH_MAX} deep`);
-    if (++count > ELEMENTS_MAX) fail(`there are more than ${ELEMENTS_MAX} elements`);
+    count++;
+    if (count > ELEMENTS_MAX) fail(`there are more than ${ELEMENTS_MAX} elements`);
+
     const name = tag.name.slice(tag.name.indexOf(":") + 1);
     const element: OpenElement = {
       name,
@@ -60,15 +64,18 @@ export function parseXml(source: string, bytes: Uint8Array): XmlElement {
       text: "",
       line: parser.line + 1,
     };
-    (open.at(-1)?.children ?? roots).push(element);
+    const siblings = open.at(-1)?.children ?? roots;
+    siblings.push(element);
     open.push(element);
   };
+
   parser.onattribute = ({ name, value }) => {
     const attributes = open.at(-1)?.attributes.set(name, value);
     if ((attributes?.size ?? 0) > ATTRIBUTES_MAX) {
       fail(`an element has more than ${ATTRIBUTES_MAX} attributes`);
     }
   };
+
   const addText = (text: string) => {
     const element = open.at(-1);
     if (element !== undefined) element.text += text;
@@ -79,6 +86,7 @@ export function parseXml(source: string, bytes: Uint8Array): XmlElement {
     const element = open.pop();
     if (element !== undefined) element.text = element.text.trim();
   };
+
   parser.write(new TextDecoder(encodingOf(bytes)).decode(bytes)).close();
   return roots[0] ?? fail("the document is empty");
 }

@@ -124,9 +124,11 @@ function* arbiterGaps(ledger: Ledger): Iterable<TradeGap> {
 function* roleGaps(ledger: Ledger): Iterable<TradeGap> {
   const { accounts } = ledger;
   if (accounts === undefined) return;
+
   const holdersOf = (role: Role) => accounts.filter((it) => holds(ledger, it, role));
   const registrars = holdersOf("registrar");
   const bodies = holdersOf("standards");
+
   if (registrars.length === 0) {
     yield required("REGISTRAR_MISSING", "There is no registrar, so no maker, designer or customer can join.");
   } else if (!hasIndependentPair(ledger, registrars)) {
@@ -135,22 +137,28 @@ function* roleGaps(ledger: Ledger): Iterable<TradeGap> {
       "There is no second independent registrar, so an account whose keys are lost cannot be recovered.",
     );
   }
+
   if (holdersOf("sealIssuer").length === 0) {
     yield required("SEAL_ISSUER_MISSING", "There is no seal issuer, so no unit can be sealed.");
   }
+
   if (bodies.length === 0) {
     yield optional(
       "STANDARDS_BODY_MISSING",
       "There is no standards body, so nothing can be calibrated, inspected or certified.",
     );
   }
+
   const certifiers = holdersOf("certifier");
-  if (bodies.length === 0 ? certifiers.length === 0 : !hasIndependentPair(ledger, bodies, certifiers)) {
+  const hasCertifier =
+    bodies.length === 0 ? certifiers.length > 0 : hasIndependentPair(ledger, bodies, certifiers);
+  if (!hasCertifier) {
     yield optional(
       "CERTIFIER_MISSING",
       "There is no certifier that is independent of a standards body, so nothing can be certified.",
     );
   }
+
   if (holdersOf("sealVerifier").length === 0) {
     yield optional(
       "SEAL_VERIFIER_MISSING",

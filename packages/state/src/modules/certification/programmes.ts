@@ -132,15 +132,18 @@ export const apply = operation({
     requireVerified(ctx, producer);
     check(ctx.require(standards, standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
     check(capacity > 0, "QUANTITY_ZERO");
+
     const maxPeriod = ctx.parameter("programmeMax");
     const isValidPeriod =
       from < to && to <= addNanos(from, maxPeriod) && from <= addNanos(ctx.now, maxPeriod);
     check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS", {
       reason: "the period is reversed or outside its limits",
     });
+
     const term = fromNow(ctx, "applicationTerm");
     const lapsesAt = term < to ? term : to;
     openObject(ctx, producer);
+
     const programme = ctx.newId("prog");
     const application = { producer, standard, class: materialClass, unit, capacity, from, to, lapsesAt };
     ctx.put(programmes, programme, {

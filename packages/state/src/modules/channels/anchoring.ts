@@ -86,6 +86,7 @@ function confirmRecovery(
 ): boolean {
   // A failed channel is closed instead (H-11).
   if (side.kind === "main") return refuse("CERTIFICATE_INVALID");
+
   const before = ctx.require(channelAnchors, channel);
   const { height, blockHash, stateRoot, nextValidatorsHash = ZERO_DIGEST } = certificate;
   const manifest = ctx.chain.hasher.sha256(concatBytes(blockHash, stateRoot, nextValidatorsHash));
@@ -95,15 +96,18 @@ function confirmRecovery(
       ? ctx.chain.certificates.omitsParent(chainId, certificate, provenHash)
       : height <= provenHeight;
   check(!isOmitted, "RECOVERY_CONFLICT", { height, provenHeight });
+
   const members = side.link.members.filter((it) => !it.isRemoved).map((it) => it.participant);
   check(includesId(members, ctx.acting), "NOT_A_MEMBER");
   // A relayer may hold a member's session key, but it must not decide for the member.
   check(ctx.via === "key", "NOT_PERMITTED");
+
   const others = (before.confirmations ?? []).filter(
     ({ member }) => includesId(members, member) && !equalBytes(member, ctx.acting),
   );
   const confirmations = [...others, { member: ctx.acting, height, manifest }];
   ctx.put(channelAnchors, channel, { ...before, confirmations });
+
   const count = confirmations.filter((it) => equalBytes(it.manifest, manifest)).length;
   const needed = Math.floor((2 * members.length) / 3) + 1;
   ctx.emit(recoveryConfirmed, { channel, member: ctx.acting, height, count, needed });

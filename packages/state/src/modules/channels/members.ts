@@ -86,22 +86,26 @@ function addMember(ctx: Context, addition: Addition): void {
   const { request } = addition;
   const { account, validatorKey: key, encryptionKey } = request;
   requireSigned(ctx, addition);
+
   const former = link.members.find((it) => equalBytes(it.account, account));
   check(former?.isRemoved !== false, "DUPLICATE");
   const others = link.members.filter((it) => it !== former);
   check(others.length < CHANNEL_ACCOUNTS_MAX, "TOO_MANY_OPEN");
+
   const participant = former
     ? reinstateMember(ctx, former.participant, request)
     : registerMember(ctx, request);
   const { legalDigest } = ctx.require(participants, participant);
   const isOperator = (id: Id<"acct">) => equalBytes(ctx.require(participants, id).legalDigest, legalDigest);
   check(!readMembers(ctx).some((it) => isOperator(it.participant)), "ALREADY_VALIDATOR");
+
   addKey(ctx, { algorithm: "ed25519", key, record: { kind: "validator", id: participant } });
   admitKey(ctx, { participant, key });
   if (encryptionKey !== undefined) {
     check(isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
     ctx.put(encryptionKeys, participant, encryptionKey);
   }
+
   ctx.put(channelLink, SINGLETON_KEY, {
     ...link,
     members: [...others, { account, participant, isRemoved: false }],

@@ -150,20 +150,21 @@ function requireDivision(
 ): ChannelPayouts {
   const requirePayouts = (condition: boolean, reason: string) =>
     check(condition, "PAYOUTS_INVALID", { reason });
+
   const sorted = channel.currencies.flatMap(({ code }) => {
-    const own = payouts
+    const inCurrency = payouts
       .filter((it) => it.currency === code)
       .sort((a, b) => compareBytes(a.account, b.account));
-    const total = own.reduce((sum, it) => sum + BigInt(it.amount), 0n);
+    const total = inCurrency.reduce((sum, it) => sum + BigInt(it.amount), 0n);
     const { amount } = poolOf(ctx, { channel: id, currency: code });
     requirePayouts(total === BigInt(amount), `the ${code} amounts must add up to the pool`);
-    const isDistinct = own.every(
-      (it, i) => i === 0 || !equalBytes(it.account, own[i - 1]?.account ?? it.account),
-    );
-    requirePayouts(isDistinct, "an account is listed twice for one currency");
-    return own;
+
+    const payees = new Set(inCurrency.map((it) => bytesToKey(it.account)));
+    requirePayouts(payees.size === inCurrency.length, "an account is listed twice for one currency");
+    return inCurrency;
   });
   requirePayouts(sorted.length === payouts.length, "a currency is not one of the channel's");
+
   const accounts = new Set(channel.accounts.map(bytesToKey));
   for (const { account, amount } of sorted) {
     requirePayouts(accounts.has(bytesToKey(account)), "a payee has never been a member");

@@ -135,19 +135,12 @@ export const join = operation({
 export function updateMembers(ctx: Context, id: Id<"chan">): void {
   const channel = ctx.require(channels, id);
   const anchor = ctx.require(channelAnchors, id);
-  const accounts = [...channel.accounts];
-  const members: Channel["members"][number][] = [];
-  for (const validator of anchor.validators) {
-    const account = ctx.get(channelValidators, { channel: id, validator });
-    if (account === undefined || ctx.require(participants, account).status === "CLOSED") continue;
-    // This function must not refuse, because that would block the channel's validator set changes.
-    if (!includesId(accounts, account) && accounts.length < CHANNEL_ACCOUNTS_MAX) accounts.push(account);
-    if (includesId(accounts, account)) members.push({ account, validator });
-  }
+  const { accounts, members } = deriveMembers(ctx, id, channel, anchor.validators);
   if (channel.status === "PROPOSED" && members.length < anchor.validators.length) {
     ctx.put(channels, id, { ...channel, members });
     return;
   }
+
   const opens = channel.status === "PROPOSED";
   const before = opens ? [] : memberAccounts(channel);
   const after = memberAccounts({ members });
@@ -161,6 +154,7 @@ export function updateMembers(ctx: Context, id: Id<"chan">): void {
     closeVotes,
     status: opens ? "OPEN" : channel.status,
   });
+
   // I-12: a member cannot close its account, because it has a claim on the pool.
   for (const account of after.filter((it) => !includesId(before, it))) {
     addDependent(ctx, account);
@@ -170,9 +164,30 @@ export function updateMembers(ctx: Context, id: Id<"chan">): void {
     removeDependent(ctx, account);
     ctx.emit(memberRemoved, { channel: id, account });
   }
+
   if (!opens) return;
   ctx.put(channelAnchors, id, { ...anchor, time: ctx.now });
   ctx.emit(opened, { channel: id });
+}
+
+/** Returns the members that run `validators`, and the channel's accounts with any new member added. */
+function deriveMembers(
+  ctx: Context,
+  id: Id<"chan">,
+  channel: Channel,
+  validators: readonly Channel["members"][number]["validator"][],
+): Pick<Channel, "accounts" | "members"> {
+  const accounts = [...channel.accounts];
+  const members: Channel["members"][number][] = [];
+  for (const validator of validators) {
+    const account = ctx.get(channelValidators, { channel: id, validator });
+    if (account === undefined || ctx.require(participants, account).status === "CLOSED") continue;
+
+    // This function must not refuse, because that would block the channel's validator set changes.
+    if (!includesId(accounts, account) && accounts.length < CHANNEL_ACCOUNTS_MAX) accounts.push(account);
+    if (includesId(accounts, account)) members.push({ account, validator });
+  }
+  return { accounts, members };
 }
 
 /** The members' accounts, without duplicates. */

@@ -124,6 +124,7 @@ export function billUsage(
   const at = reading.at < from.at ? from.at : Nanos.of(min(reading.at, now));
   const to = { at, total: totalAt(from, reading, at) };
   const runs = spreadUsage(prices, schedule, from, to);
+
   const current = { usage: 0, surcharge: 0n };
   const late = { usage: 0, surcharge: 0n };
   const currentPeriod = periodAt(prices, schedule, now);
@@ -132,11 +133,14 @@ export function billUsage(
     const isContinued = index === 0;
     const inPeriod = isContinued ? from.inPeriod + usage : usage;
     billed = { ...to, inPeriod };
-    const price =
-      index === runs.length - 1 ? billedSurcharge(prices, schedule, billed) : surcharge(prices, inPeriod);
+
+    const isLast = index === runs.length - 1;
+    const price = isLast ? billedSurcharge(prices, schedule, billed) : surcharge(prices, inPeriod);
+    const alreadyBilled = isContinued ? billedSurcharge(prices, schedule, from) : 0n;
+
     const part = first === currentPeriod ? current : late;
     part.usage += usage * count;
-    part.surcharge += price * BigInt(count) - (isContinued ? billedSurcharge(prices, schedule, from) : 0n);
+    part.surcharge += price * BigInt(count) - alreadyBilled;
   }
   return { billed, current, late, correction };
 }

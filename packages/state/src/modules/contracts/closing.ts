@@ -66,6 +66,7 @@ export function endDispute(ctx: Context, id: ContractId, ruling?: Ruling): void 
   const contract = ctx.require(contracts, id);
   const { terms, escrow, fees } = contract;
   const { provider, arbiter, currency } = terms;
+
   const before = accountOf(contract);
   const division = divideCharges(before, ruling?.waiver ?? 0);
   const { cancelledArrears, refunded, toProvider } = division;
@@ -73,10 +74,12 @@ export function endDispute(ctx: Context, id: ContractId, ruling?: Ruling): void 
     postHold(ctx, escrow, provider, toProvider);
     releaseHold(ctx, escrow, refunded);
   }
+
   // SC-15: the other side never pays for a ruling that it has won.
   const payer = ruling && fees[ruling.feeFrom] !== undefined ? ruling.feeFrom : undefined;
   const fee = payer === undefined ? ZERO : terms.arbiterFee;
   if (payer !== undefined) postHold(ctx, must(fees[payer], "a prepaid fee"), arbiter, fee);
+
   resetExtensions(ctx, id);
   changeContract(ctx, id, {
     escrow: remainingHold(ctx, escrow),
@@ -90,6 +93,7 @@ export function endDispute(ctx: Context, id: ContractId, ruling?: Ruling): void 
     },
     dispute: { ...must(contract.dispute, "an open dispute"), until: undefined, ruling: ruling?.digest },
   });
+
   const arbitration = { arbiter, fee, feeFrom: payer && terms[payer], ruling: ruling?.digest };
   ctx.emit(disputeEnded, { ...partiesOf(id, terms), currency, ...division, ...arbitration });
 }
@@ -104,10 +108,12 @@ interface Closing {
 /** SC-11: ends any open dispute, pays the provider, and refunds the rest. */
 export function closeContract(ctx: Context, id: ContractId, { reason, award, isReturned }: Closing): void {
   if (hasOpenDispute(ctx.require(contracts, id))) endDispute(ctx, id);
+
   const contract = ctx.require(contracts, id);
   const { terms, escrow } = contract;
   const { provider, currency, unit } = terms;
   const account = accountOf(contract);
+
   const left = account.funds + terms.deposit;
   const owed = BigInt(account.arrears) + BigInt(award) - BigInt(account.overpaid);
   const toProvider = Amount.of(Math.min(clampAmount(owed), left));
@@ -116,12 +122,14 @@ export function closeContract(ctx: Context, id: ContractId, { reason, award, isR
     postHold(ctx, escrow, provider, toProvider);
     releaseHold(ctx, escrow, refunded);
   }
+
   endContract(ctx, id, {
     status: "CLOSED",
     account: { ...account, funds: ZERO, arrears: clampAmount(owed - BigInt(toProvider)) },
     outcome: { at: ctx.now, reason, toProvider, refunded },
   });
   ctx.emit(closed, { ...partiesOf(id, terms), reason, currency, toProvider, refunded });
+
   // A third party, such as a carrier, keeps custody until it hands the unit over itself.
   if (isReturned && isHeldBy(ctx.require(units, unit), terms.customer)) {
     endOffer(ctx, unit);

@@ -138,31 +138,47 @@ export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
   const { terms } = contract;
   const account = accountOf(contract);
   const { billed: before, settled, periods } = account;
+
   const isPeriod = settled < periods;
   const reading = readingOf(ctx, terms) ?? before;
   // L-52: a retried timer runs after the end of its period.
   const end = isPeriod ? periodEnd(terms, account, settled + 1) : ctx.now;
   // No statement follows the final one, so it also covers a device clock that runs ahead.
   const to = isPeriod || reading.at < end ? end : reading.at;
+
   const bill = billUsage(terms, account, before, reading, to);
   const downtime = isPeriod ? downtimeAt(terms, account, end) : NO_DOWNTIME;
   const credit = downtimeCredit(terms, downtime);
   const charge = BigInt(isPeriod ? terms.minimum : 0) + bill.current.surcharge;
+
   const number = settled + 1;
   const next = { ...account, billed: bill.billed, settled: Math.min(number, periods), statements: number };
   const total = charge + bill.late.surcharge - bill.correction - BigInt(credit);
   const { after, paid, held } = payFromFunds(ctx, contract, next, total);
+
   const { funds, arrears } = after;
   ctx.put(
     contractStatements,
     { contract: id, number },
     {
-      ...{ from: periodEnd(terms, account, settled), to, before, after: bill.billed },
-      ...{ usage: bill.current.usage, charge: clampAmount(charge) },
-      ...{ lateUsage: bill.late.usage, lateCharge: clampAmount(bill.late.surcharge) },
-      ...{ correction: clampAmount(bill.correction), downtime, credit, paid, held, funds, arrears },
+      from: periodEnd(terms, account, settled),
+      to,
+      before,
+      after: bill.billed,
+      usage: bill.current.usage,
+      charge: clampAmount(charge),
+      lateUsage: bill.late.usage,
+      lateCharge: clampAmount(bill.late.surcharge),
+      correction: clampAmount(bill.correction),
+      downtime,
+      credit,
+      paid,
+      held,
+      funds,
+      arrears,
     },
   );
+
   const usage = bill.current.usage + bill.late.usage;
   ctx.emit(billed, { ...partiesOf(id, terms), currency: terms.currency, number, usage, paid, arrears });
   changeContract(ctx, id, { account: after, escrow: remainingHold(ctx, contract.escrow) });

@@ -259,15 +259,18 @@ export const contest = operation({
   run(ctx, { version: id, bond: amount, reason }) {
     const contester = ctx.acting;
     requireVerified(ctx, contester);
+
     const version = ctx.require(designVersions, id);
     check(version.status !== "CONTESTED", "WRONG_STATUS", { reason: "the version is already contested" });
     check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "this is an unlisted part" });
     requireNotPart(version);
     const { owner } = ctx.require(designs, version.design);
     requireImpartial(ctx, contester, owner);
+
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
     const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
     check(amount >= min, "BOND_TOO_LOW", { min, currency: version.currency });
+
     const majorAuthors = version.authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee);
     const filed = {
       contester,
@@ -278,10 +281,12 @@ export const contest = operation({
     };
     const terms = drawTermsOf(ctx, id, filed);
     requireAnyArbiter(hasEligibleArbiter(ctx, terms));
+
     openObject(ctx, contester, ESSENTIAL_OBJECTS);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
     const until = startDraw(ctx, terms);
+
     const wasLive = version.status === "LIVE";
     putContest(ctx, id, {
       ...filed,
@@ -292,6 +297,7 @@ export const contest = operation({
       until,
     });
     ctx.put(designVersions, id, { ...version, status: "CONTESTED" });
+
     ctx.emit(contested, { version: id, contester, currency, bond: amount, reason, until });
   },
 });

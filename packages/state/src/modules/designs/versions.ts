@@ -228,16 +228,19 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   checkSpecification(fields);
   const { salt, contentDigest, price, currency } = fields;
   ctx.require(currencies, currency);
+
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
   const authors = registerAuthors(ctx, fields);
   const { parents, depth } = resolveParents(ctx, fields);
   const minIn = remixMinimum({ ...fields, parents });
   const table = computePayoutTable(ctx, id, { parents, depth, currency }, price);
+
   const record = ctx.require(designs, design);
   const seq = record.seq + 1;
   const previous = record.seq === 0 ? undefined : record.head;
   ctx.put(designs, design, { ...record, head: id, seq });
   adjustAvailableVersions(ctx, design, 1);
+
   ctx.put(designVersions, id, {
     ...submittedFields(fields),
     ...{ design, seq, previous, claimedAt, authors, parents, depth, table, minIn },
@@ -251,9 +254,10 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
     status: "LIVE",
   });
   if (fields.bill !== undefined) storeBill(ctx, id, fields.bill);
-  const ids = parents.map((it) => it.version);
+
+  const parentIds = parents.map((it) => it.version);
   const summary = { design, version: id, seq, owner, contentDigest, policy: fields.policy, authors };
-  ctx.emit(registered, { ...summary, parents: ids, currency, price });
+  ctx.emit(registered, { ...summary, parents: parentIds, currency, price });
 }
 
 function submittedFields(fields: VersionFields) {

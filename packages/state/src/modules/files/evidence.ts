@@ -36,24 +36,24 @@ export const registerEvidence = operation({
     const { size, encryption } = fields;
     const { buyer, maker } = order.terms;
     requireActing(ctx, buyer, maker, financierOf(ctx, order));
-    check(order.status === "DISPUTED" || order.status === "RULED", "WRONG_STATUS", {
-      expected: "DISPUTED or RULED",
-    });
+    const isDisputed = order.status === "DISPUTED" || order.status === "RULED";
+    check(isDisputed, "WRONG_STATUS", { expected: "DISPUTED or RULED" });
     check(encryption !== undefined, "NOT_ENCRYPTED");
     check(size <= EVIDENCE_FILE_BYTES_MAX, "STORAGE_QUOTA", { size, quota: EVIDENCE_FILE_BYTES_MAX });
-    check(addToCounter(ctx, evidenceCounts, { order: id, party }, 1) <= PARTY_DOCUMENTS_MAX, "LIST_FULL", {
-      max: PARTY_DOCUMENTS_MAX,
-    });
+
+    const count = addToCounter(ctx, evidenceCounts, { order: id, party }, 1);
+    check(count <= PARTY_DOCUMENTS_MAX, "LIST_FULL", { max: PARTY_DOCUMENTS_MAX });
     chargeStorage(ctx, ctx.require(participants, party), size);
+
     const file = addFile(ctx, fields);
     ctx.put(evidenceFiles, file, true);
     for (const reader of withoutId([buyer, maker, currentArbiter(order)], party)) {
       addGrant(ctx, file, party, reader);
     }
+
     const { plainDigest } = encryption;
-    const isListed = ctx
-      .get(orderDocuments, id)
-      ?.some((it) => equalBytes(it.by, party) && equalBytes(it.digest, plainDigest));
+    const documents = ctx.get(orderDocuments, id) ?? [];
+    const isListed = documents.some((it) => equalBytes(it.by, party) && equalBytes(it.digest, plainDigest));
     if (!isListed) addDocument(ctx, id, "note", plainDigest);
   },
 });

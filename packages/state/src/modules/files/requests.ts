@@ -232,19 +232,23 @@ export const request = operation({
     check(record.status === "LIVE", "WRONG_STATUS");
     check(record.plainDigest !== undefined, "NOT_ENCRYPTED");
     check(isUsableEncryptionKey(recipient), "KEY_INVALID");
+
     openObject(ctx, requester);
     const id = ctx.newId("freq");
     const expiry = addNanos(ctx.now, FILE_REQUEST_TERM);
+
     const first = reason.kind === "licence" ? ctx.get(firstRequests, { file, requester }) : undefined;
     // F-14: the requester could otherwise get the key with a free request, and a refund for the paid one.
     const isWaiting = record.isDirect && first && ctx.require(fileRequests, first).status === "WAITING";
     check(!isWaiting, "WRONG_STATUS", { reason: "your first request still waits for the file's owner" });
     const isFirst = reason.kind === "licence" && first === undefined;
     const payment = isFirst ? chargeFirstRequest(ctx, id, file, agreed) : { fee: undefined, hold: undefined };
-    const status = record.isDirect ? "WAITING" : isFirst ? "PENDING" : "OPEN";
+
+    const status = initialStatus(record.isDirect === true, isFirst);
     const statusAt = status === "OPEN" ? expiry : fromNow(ctx, "challengeTerm");
     if (status !== "OPEN") changeCount(ctx, file, "pending", 1);
     if (reason.kind === "challenge") markExamined(ctx, reason.request);
+
     const limit = reason.kind === "licence" ? ctx.require(licences, reason.licence).until : expiry;
     const summary = { file, requester, reason, until: limit < expiry ? limit : expiry };
     const isMachineOnly =
@@ -255,6 +259,11 @@ export const request = operation({
     ctx.emit(requested, { request: id, ...summary, owner: fileOwner(ctx, record), fee: payment.fee });
   },
 });
+
+function initialStatus(isDirect: boolean, isFirst: boolean): "WAITING" | "PENDING" | "OPEN" {
+  if (isDirect) return "WAITING";
+  return isFirst ? "PENDING" : "OPEN";
+}
 
 function markExamined(ctx: Context, id: Id<"freq">): void {
   const record = ctx.require(fileRequests, id);

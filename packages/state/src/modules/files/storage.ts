@@ -103,6 +103,7 @@ export function addFile(
     ctx.put(ciphertexts, { registrant, digest }, id);
     putCustody(ctx, id, encryption);
   }
+
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
   const record: FileRecord = {
     ...summary,
@@ -116,9 +117,11 @@ export function addFile(
     ...(machine && { machine }),
     ...(encryption?.threshold === 0 && { isDirect: true }),
   });
+
   // F-9: a stolen machine key could otherwise redirect the lookup of one of its owner's documents.
   const lookup = { registrant, digest: contentDigestOf(record) };
   if (machine === undefined || ctx.get(fileDigests, lookup) === undefined) ctx.put(fileDigests, lookup, id);
+
   addToCounter(ctx, storedFiles, { digest, size }, 1);
   ctx.emit(registered, { file: id, ...summary });
   return id;

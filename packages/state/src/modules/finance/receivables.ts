@@ -169,21 +169,25 @@ export const accept = operation({
     if (pending === undefined || !equalBytes(pending.to, to)) refuse("NOT_YOURS");
     const { debtor } = requireBeforeMaturity(ctx, receivable);
     check(ctx.now <= pending.until, "DEADLINE_PASSED");
+
     // Recourse is only as good as the seller, so the holder is a term too.
     const isSameGoods = equalBytes(from, holder) && amount === receivable.amount;
     const isSamePrice = price === pending.price && repayment === pending.repayment;
     check(isSameGoods && isSamePrice && hasRecourse === pending.hasRecourse, "TERMS_CHANGED");
+
     for (const party of [from, to]) requireVerified(ctx, party);
     if (repayment !== undefined) requireRole(ctx, to, "financier");
     // FI-10: otherwise a debtor could buy its own debt, default, and collect from the seller.
     if (hasRecourse) requireIndependent(ctx, to, debtor);
     requireNotFrozen(ctx, from, currency);
+
     if (price > 0) transfer(ctx, { from: to, to: from, currency, amount: price });
     const change =
       repayment === undefined
         ? { holder: to, recourse: hasRecourse ? from : undefined }
         : { pledge: { financier: to, owed: repayment, hasRecourse } };
     putReceivable(ctx, id, { ...receivable, ...change, offer: undefined });
+
     const deal = { invoice, receivable: id, from, to, currency, amount, price, repayment, hasRecourse };
     ctx.emit(repayment === undefined ? receivableSold : receivablePledged, deal);
   },

@@ -21,14 +21,16 @@ function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {
   const before = ctx.require(receivables, id);
   const { invoice, holder, currency } = before;
   const debt = ctx.require(invoices, invoice);
+
   const isSettled = amount === before.unpaid;
   // FI-9: interest cannot outlast the face value.
   const waived = isSettled ? before.interest : 0;
   ctx.countOutflow(holder, currency, waived);
-  const reduced = (it: Pick<Receivable, "amount" | "unpaid" | "interest">) => ({
-    amount: Amount.of(it.amount - amount),
-    unpaid: Amount.of(it.unpaid - amount),
-    interest: Amount.of(it.interest - waived),
+
+  const reduced = (balance: Pick<Receivable, "amount" | "unpaid" | "interest">) => ({
+    amount: Amount.of(balance.amount - amount),
+    unpaid: Amount.of(balance.unpaid - amount),
+    interest: Amount.of(balance.interest - waived),
   });
   putReceivable(ctx, id, {
     ...before,
@@ -41,6 +43,7 @@ function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {
     ...reduced(debt),
     credited: Amount.of((debt.credited ?? 0) + amount),
   });
+
   ctx.emit(receivableCredited, { invoice, receivable: id, holder, currency, amount });
 }
 

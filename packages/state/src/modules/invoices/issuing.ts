@@ -48,6 +48,7 @@ export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"in
   const { debtor, creditor, origin, order, currency, amount } = debt;
   // PO-2: a purchase order has been counted already.
   if (origin !== "purchase") ctx.countOutflow(debtor, currency, amount);
+
   const invoice = ctx.newId("inv");
   const receivable = ctx.newId("rcv");
   const dueAt = addNanos(ctx.now, period);
@@ -76,6 +77,7 @@ export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"in
     offer: undefined,
     pledge: undefined,
   });
+
   addDependent(ctx, debtor);
   ctx.setTimer(MATURITY_TIMER, dueAt, { invoice });
   ctx.emit(invoiceIssued, { invoice, debtor, creditor, receivable, origin, order, currency, amount, dueAt });

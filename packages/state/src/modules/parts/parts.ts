@@ -96,6 +96,7 @@ function addPart(ctx: Context, part: Part, currency: string): void {
   const owner = ctx.acting;
   const { number, revision } = part;
   check(ctx.get(partNumbers, { owner, number, revision }) === undefined, "PART_EXISTS", { number, revision });
+
   const version = ctx.newId("vers");
   const design = ctx.newId("dsgn");
   const latest = ctx.get(partNumbers, { owner, number, revision: undefined });
@@ -115,6 +116,7 @@ function addPart(ctx: Context, part: Part, currency: string): void {
     status: "LIVE",
     isUnused: true,
   });
+
   ctx.put(partNumbers, { owner, number, revision }, version);
   ctx.put(partNumbers, { owner, number, revision: undefined }, version);
   ctx.emit(registered, { version, owner });

@@ -42,27 +42,32 @@ function collect(
 ): Id<"inv"> | undefined {
   const { supplier, buyer, purchase, currency, payment, lines } = delivery;
   if (payment.kind === "outside" || amount === 0) return undefined;
+
   const price = { from: buyer, to: supplier, currency, amount };
   // Without an order, the buyer has made no commitment, and the supplier has given no credit.
-  if (purchase === undefined) transfer(ctx, price);
-  else if (payment.kind === "invoice" || !payCommitment(ctx, supplier, currency, amount)) {
-    const { period, lateInterest } = payment.kind === "invoice" ? payment.terms : DUE_AT_ONCE;
-    const version = must(lines.find((it) => it.quantity > 0)?.version, "the part of an order's line");
-    const source = {
-      origin: "purchase",
-      order: undefined,
-      purchaseOrder: purchase,
-      shipment,
-      version,
-    } as const;
-    return issueInvoice(
-      ctx,
-      { ...source, debtor: buyer, creditor: supplier, currency, amount, lateInterest },
-      period,
-    );
+  if (purchase === undefined) {
+    transfer(ctx, price);
+    ctx.emit(transferred, price);
+    return undefined;
   }
-  ctx.emit(transferred, price);
-  return undefined;
+
+  const isPaidAtOnce = payment.kind !== "invoice" && payCommitment(ctx, supplier, currency, amount);
+  if (isPaidAtOnce) {
+    ctx.emit(transferred, price);
+    return undefined;
+  }
+
+  const { period, lateInterest } = payment.kind === "invoice" ? payment.terms : DUE_AT_ONCE;
+  const version = must(lines.find((it) => it.quantity > 0)?.version, "the part of an order's line");
+  const source = {
+    origin: "purchase",
+    order: undefined,
+    purchaseOrder: purchase,
+    shipment,
+    version,
+  } as const;
+  const debt = { ...source, debtor: buyer, creditor: supplier, currency, amount, lateInterest };
+  return issueInvoice(ctx, debt, period);
 }
 
 /** Opens the account, and charges the acting buyer for the goods that it accepts. */

@@ -135,9 +135,10 @@ export const sendDelivery = operation({
     ctx.require(partnerIndexes, { company, reference: partner });
     check(ctx.get(deliveryIndexes, { company, reference }) === undefined, "REFERENCE_USED", { reference });
     if (token !== undefined) requireNewToken(ctx, token);
+
     const index = ctx.get(deliveryCounts, { company }) ?? 0;
-    const items = goods.map((it) => {
-      const { item, positions } = deliverLot(ctx, index, it);
+    const items = goods.map((entry) => {
+      const { item, positions } = deliverLot(ctx, index, entry);
       ctx.emit(sent, {
         sender: company,
         reference,
@@ -148,6 +149,7 @@ export const sendDelivery = operation({
       });
       return item;
     });
+
     ctx.put(deliveryCounts, { company }, index + 1);
     ctx.put(deliveryIndexes, { company, reference }, index);
     putDelivery(ctx, index, {

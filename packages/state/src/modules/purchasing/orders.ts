@@ -195,14 +195,22 @@ export const create = operation({
     requireVerified(ctx, buyer);
     check(ctx.get(purchaseReferences, { buyer, reference }) === undefined, "REFERENCE_USED", { reference });
     for (const line of lines) check(line.quantity > 0, "QUANTITY_ZERO");
+
     const order: PurchaseOrder = {
-      ...{ buyer, reference, supplier, outsideSupplier, currency, payment, hiddenPrices },
+      buyer,
+      reference,
+      supplier,
+      outsideSupplier,
+      currency,
+      payment,
+      hiddenPrices,
       lines: lines.map((it) => ({ ...it, inTransit: ZERO })),
       placedAt: ctx.now,
       revision: 0,
       proposal: undefined,
       status: endedAs ?? (supplier === undefined ? "CONFIRMED" : "PLACED"),
     };
+
     // PO-6: a buyer must not invent a member's history.
     checkTerm(
       endedAs === undefined || supplier === undefined,
@@ -217,9 +225,11 @@ export const create = operation({
     if (isPurchaseOpen(order)) for (const line of lines) requireOrdered(line, line.received);
     if (payment.kind !== "outside") ctx.require(currencies, currency);
     if (payment.kind === "invoice") checkPaymentTerms(ctx, payment.terms);
+
     commitBuyer(ctx, order, committedTotal(lines));
     // PO-1: nothing is counted against the supplier, so unwanted orders cost it nothing.
     if (endedAs === undefined) openObject(ctx, buyer);
+
     const id = ctx.newTrackedId("pord");
     ctx.put(purchaseReferences, { buyer, reference }, id);
     ctx.emit(created, { ...eventOf(id, order), reference });

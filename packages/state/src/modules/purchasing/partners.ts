@@ -1,7 +1,8 @@
 /** OP-1, OP-2: a company's encrypted list of partners outside the network. */
-import { digestSchema, equalBytes, list, trailing } from "@touchmark/core";
+import { digestSchema, equalBytes, list, trailing, type ValueOf } from "@touchmark/core";
 import {
   acct,
+  type Context,
   check,
   event,
   isSameId,
@@ -43,6 +44,7 @@ export const recordPartners = operation({
   run(ctx, { fingerprint, partners, copies, replaces }) {
     const company = ctx.acting;
     requireVerified(ctx, company);
+
     const before = ctx.get(partnerLists, { company }) ?? { count: 0, fingerprint, companyKey: undefined };
     // An employee could have started the list with a key that the company does not have.
     check(replaces === undefined || ctx.via === "key", "NOT_YOURS", {
@@ -51,27 +53,45 @@ export const recordPartners = operation({
     check(equalBytes(replaces ?? fingerprint, before.fingerprint), "TERMS_CHANGED", {
       reason: "your list of partners has another key",
     });
-    let { count, companyKey } = before;
-    for (const partner of partners) {
-      const key = { company, reference: partner.reference };
-      const index = ctx.get(partnerIndexes, key) ?? count++;
-      // I-21: false details would keep recall notices from the customer.
-      if (index < before.count && ctx.delegate !== undefined) ctx.countTrade();
-      ctx.put(partnerIndexes, key, index);
-      ctx.put(outsidePartners, { company, index }, partner);
-    }
+
+    const count = storePartners(ctx, partners, before.count);
     check(count <= PARTNERS_MAX, "LIST_FULL", { max: PARTNERS_MAX });
+
     const ownKey = ctx.require(participants, company).key;
     for (const { key, encrypted } of copies) {
       // The ledger cannot check a copy, so staff or a stolen session could otherwise lock the company out.
-      const mayReplace = isSameId(companyKey, key) ? ctx.via === "key" : ctx.delegate === undefined;
+      const mayReplace = isSameId(before.companyKey, key) ? ctx.via === "key" : ctx.delegate === undefined;
       if (!mayReplace && ctx.get(partnerKeys, { company, key }) !== undefined) continue;
       ctx.put(partnerKeys, { company, key }, encrypted);
     }
+
     // After a rotation, a false copy for the new key must not hide the true copy for the previous one.
-    const mayMove = ctx.via === "key" || companyKey === undefined;
-    if (mayMove && ctx.get(partnerKeys, { company, key: ownKey }) !== undefined) companyKey = ownKey;
+    const mayMove = ctx.via === "key" || before.companyKey === undefined;
+    const movesToOwnKey = mayMove && ctx.get(partnerKeys, { company, key: ownKey }) !== undefined;
+    const companyKey = movesToOwnKey ? ownKey : before.companyKey;
     ctx.put(partnerLists, { company }, { count, fingerprint, companyKey });
     ctx.emit(recorded, { company });
   },
 });
+
+/** Adds or replaces partners in the acting company's list, and returns the list's new length. */
+function storePartners(
+  ctx: Context,
+  partners: readonly ValueOf<typeof encryptedPartner>[],
+  countBefore: number,
+): number {
+  const company = ctx.acting;
+  let count = countBefore;
+  for (const partner of partners) {
+    const key = { company, reference: partner.reference };
+    const knownIndex = ctx.get(partnerIndexes, key);
+    const index = knownIndex ?? count;
+    if (knownIndex === undefined) count++;
+
+    // I-21: false details would keep recall notices from the customer.
+    if (index < countBefore && ctx.delegate !== undefined) ctx.countTrade();
+    ctx.put(partnerIndexes, key, index);
+    ctx.put(outsidePartners, { company, index }, partner);
+  }
+  return count;
+}

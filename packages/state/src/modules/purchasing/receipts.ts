@@ -210,24 +210,28 @@ export const receive = operation({
     requireActing(ctx, receiver);
     requireDistinct(differences.map((it) => it.item));
     for (const { item } of differences) check(item < shipment.items.length, "NOT_FOUND", { item });
+
     closeObject(ctx, sender);
     const byItem = new Map(differences.map((it) => [it.item, it]));
-    const items = shipment.items.map((it, item) => ({
-      ...it,
-      receipt: receiveItem(ctx, shipment, it, byItem.get(item) ?? NO_DIFFERENCE),
+    const items = shipment.items.map((sent, item) => ({
+      ...sent,
+      receipt: receiveItem(ctx, shipment, sent, byItem.get(item) ?? NO_DIFFERENCE),
     }));
     const ended: Shipment = { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" };
     ctx.put(shipments, id, ended);
+
     for (const [item, { receipt, ...sent }] of items.entries()) {
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     }
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
+
     payAskingPrice(ctx, id, { ...shipment, items }, price);
     if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts, credited);
     if (order !== undefined) {
       chargeReceipt(ctx, id, order, items);
       putPurchase(ctx, order, withShipmentEnded(ctx.require(purchaseOrders, order), items));
     }
+
     const pendingReadings = markPendingReadings(ctx, ended);
     if (pendingReadings !== undefined) ctx.put(shipments, id, { ...ended, pendingReadings });
   },

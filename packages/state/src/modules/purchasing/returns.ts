@@ -218,6 +218,7 @@ export const adjust = operation({
     check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", {
       reason: "there is no order line to reopen",
     });
+
     const returned = isRaise ? [] : requireCreditableUnits(ctx, shipment, items);
     const adjusts = {
       shipment,
@@ -231,11 +232,13 @@ export const adjust = operation({
     };
     const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
     totalsWith(ctx, adjusts, items);
+
     const charge = isRaise ? undefined : ctx.get(receiptCharges, shipment);
     requireCredits(charge, items);
     const amounts = items.flatMap((it) => it.credit ?? []);
     const credit = charge && amounts.length > 0 ? { currency: charge.currency, amounts } : undefined;
     if (!isRaise) countReturn(ctx, adjusts, items);
+
     const route = isRaise
       ? { receiver, order, price: priceOfRaise(ctx, shipment, items) }
       : { receiver: sender, order: undefined, price: credit };

@@ -170,64 +170,72 @@ function lockGoods(
   item: DespatchItem,
   adjusts: Adjustment | undefined,
 ): Omit<ShipmentItem, "receipt"> {
-  const { line } = item;
-  if (
-    item.kind === "lot" &&
-    line === undefined &&
+  if (item.kind !== "lot") return lockUnit(ctx, item);
+
+  const isDelivered =
+    item.line === undefined &&
     adjusts === undefined &&
-    ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
-  ) {
-    return lockDelivered(ctx, item);
-  }
-  if (item.kind === "lot") {
-    const { version, unit, status } = requireOwnLot(ctx, item.lot);
-    const isAdjustable = status === "QUARANTINED" || (status === "BLOCKED" && adjusts?.purpose !== "raise");
-    if (adjusts === undefined || !isAdjustable) requireOpenLot(ctx, item.lot);
-    // Even a whole lot is split, because its record shows what the sender has used and sold to others.
-    const id = splitOff(ctx, item.lot, item);
-    requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
-    setLotStatus(ctx, id, "IN_TRANSIT");
-    return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line };
-  }
+    ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot });
+  return isDelivered ? lockDelivered(ctx, item) : lockLot(ctx, item, adjusts);
+}
+
+function lockLot(
+  ctx: Context,
+  item: Extract<DespatchItem, { kind: "lot" }>,
+  adjusts: Adjustment | undefined,
+): Omit<ShipmentItem, "receipt"> {
+  const { version, unit, status } = requireOwnLot(ctx, item.lot);
+  const isAdjustable = status === "QUARANTINED" || (status === "BLOCKED" && adjusts?.purpose !== "raise");
+  if (adjusts === undefined || !isAdjustable) requireOpenLot(ctx, item.lot);
+
+  // Even a whole lot is split, because its record shows what the sender has used and sold to others.
+  const id = splitOff(ctx, item.lot, item);
+  requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
+  setLotStatus(ctx, id, "IN_TRANSIT");
+  return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line: item.line };
+}
+
+function lockUnit(
+  ctx: Context,
+  item: Extract<DespatchItem, { kind: "unit" }>,
+): Omit<ShipmentItem, "receipt"> {
   const unit = requireOwnUnit(ctx, item.unit);
   requireActing(ctx, unit.custodian);
   requireSellable(unit);
   check(unit.offer === undefined, "WRONG_STATUS", { reason: "the unit is on offer" });
+
   changeUnit(ctx, item.unit, { isInTransit: true });
   return {
     goods: { kind: "unit", id: item.unit },
     version: unit.version,
     quantity: Quantity.of(1),
     unit: "pcs",
-    line,
+    line: item.line,
   };
 }
 
 /** PO-4: every item of a shipment for an order fills one of its lines. */
 function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shipment): void {
   if (id === undefined) {
-    check(
-      items.every((it) => it.line === undefined),
-      "LINE_MISMATCH",
-      { reason: "the shipment names no order" },
-    );
+    const namesNoLine = items.every((it) => it.line === undefined);
+    check(namesNoLine, "LINE_MISMATCH", { reason: "the shipment names no order" });
     return;
   }
+
   // RT-4: the goods of a raised receipt arrived before the order ended.
   const ended = adjusts === undefined ? [] : (["COMPLETED", "CLOSED"] as const);
   let order = requirePurchase(ctx, id, "CONFIRMED", ...ended);
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
+
   for (const [item, { line, version, quantity }] of items.entries()) {
     check(line !== undefined && isSameId(version, order.lines[line]?.version), "LINE_MISMATCH", { item });
     order = withDelivery(order, line, { inTransit: quantity, received: 0 });
   }
   ctx.put(purchaseOrders, id, order);
-  permitOrdered(
-    ctx,
-    items.map((it) => it.goods),
-    order.placedAt,
-  );
+
+  const goods = items.map((it) => it.goods);
+  permitOrdered(ctx, goods, order.placedAt);
 }
 
 function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger"]>): void {
@@ -305,12 +313,14 @@ export function sendShipment(
     caseCodes = [],
   } = fields;
   const sender = ctx.acting;
+
   check(!equalBytes(sender, receiver), "SAME_PARTY");
   if (order === undefined) requireNotClosed(ctx, receiver);
   else for (const party of [sender, receiver]) requireVerified(ctx, party);
   check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
   check(until > ctx.now, "DEADLINE_PASSED");
   requireWithin(ctx, until, "deadlineMax");
+
   requireDistinct(ssccs);
   recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
   if (packingList !== undefined) requireOwnFile(ctx, packingList);
@@ -319,10 +329,20 @@ export function sendShipment(
     // I-32: the holder of the key can mark the goods later.
     ctx.reportGoods({ kind: "effect", effect: "warning" });
   }
+
   const id = ctx.newTrackedId("ship");
   const locked = items.map((it) => lockGoods(ctx, it, adjusts));
   const shipment: Shipment = {
-    ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
+    sender,
+    reference,
+    receiver,
+    order,
+    packingList,
+    ssccs,
+    logger,
+    until,
+    packingKey,
+    adjusts,
     items: locked.map((it) => ({ ...it, receipt: undefined })),
     despatchedAt: ctx.now,
     handovers: [],
@@ -334,14 +354,16 @@ export function sendShipment(
     requireMarkable(ctx, shipment);
     chargeLogger(ctx, shipment);
   }
+
   bookDespatch(ctx, shipment);
   if (fields.price !== undefined) recordPrice(ctx, id, shipment, fields.price);
   // This also keeps the sender's account open for its payment.
   openObject(ctx, sender);
   ctx.put(shipments, id, shipment);
   ctx.put(shipmentReferences, { sender, reference }, id);
-  for (const [item, it] of locked.entries()) {
-    ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+
+  for (const [item, sent] of locked.entries()) {
+    ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...sent });
   }
   ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
 }
@@ -456,14 +478,13 @@ export const takeBack = operation({
         reason: "a carrier has the goods, so the receiver must allow this",
       });
     }
+
     for (const { goods } of items) unlockGoods(ctx, goods, isSuspectShipment(shipment));
     if (shipment.order !== undefined) {
-      ctx.put(
-        purchaseOrders,
-        shipment.order,
-        withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
-      );
+      const order = ctx.require(purchaseOrders, shipment.order);
+      ctx.put(purchaseOrders, shipment.order, withShipmentEnded(order, items));
     }
+
     closeObject(ctx, sender);
     ctx.put(shipments, id, {
       ...shipment,

@@ -79,6 +79,7 @@ const open = operation({
         reason: "the period is reversed or ends in the future",
       });
     }
+
     // RC-16: any maker can open a job of an open design, at no cost.
     const isEmpty = subjects.every((it) => it.kind === "job" && ctx.require(jobs, it.id).made === 0);
     const product = isEmpty ? undefined : productOf(ctx, subjects);
@@ -92,6 +93,7 @@ const open = operation({
       notice,
       isByOtherMaker: version && isByOtherMaker,
     });
+
     // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
     if (product && (version || !isByOtherMaker)) applyRecall(ctx, recall, { kind: "product", id: product });
     if (source.kind === "units") {

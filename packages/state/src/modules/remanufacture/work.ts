@@ -158,9 +158,11 @@ function completeWork(
   const plan = servicePlanOf(ctx, id);
   const { min, max } = warrantyTermRange(basis, plan?.warranty ?? ctx.parameter("defaultWarranty"));
   check(min <= term && term <= max, "WARRANTY_TERM", { min: durationToText(min), max: durationToText(max) });
+
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   check(includesId(roster, arbiter), "ROLE_MISSING", { role: "arbiter" });
   requireImpartial(ctx, arbiter, warrantor);
+
   const unit = ctx.require(units, id);
   const currency = fee?.currency ?? ctx.require(designVersions, unit.version).currency;
   requireArbiterFee(ctx, currency, fee?.amount ?? Amount.of(0));
@@ -168,6 +170,7 @@ function completeWork(
     check(fee.amount > 0, "AMOUNT_ZERO");
     ctx.require(currencies, fee.currency);
   }
+
   recordCondition(ctx, id, basis);
   // I-32: the label is permanent.
   if (isSameId(unit.owner, warrantor)) {

@@ -118,9 +118,10 @@ const open = operation({
       requireDomain(ctx, "remanufacture");
     }
     requireDistinct(attestors.map(bytesToKey));
-    for (const it of [funder, ...attestors]) requireVerified(ctx, it);
-    for (const it of fields.designs) ctx.require(designs, it);
+    for (const party of [funder, ...attestors]) requireVerified(ctx, party);
+    for (const design of fields.designs) ctx.require(designs, design);
     requireWithin(ctx, addNanos(until, reviewTerm), "deadlineMax");
+
     openObject(ctx, funder);
     const id = ctx.newId("rwrd");
     const hold = takeHold(ctx, { payer: funder, currency, amount: budget, owner: { kind: "object", id } });
@@ -134,6 +135,7 @@ const open = operation({
       openedAt: ctx.now,
       status: "OPEN",
     });
+
     ctx.setTimer(ends, until, { reward: id });
     ctx.emit(opened, { reward: id, funder, currency, amount: budget, attestors, until });
   },
@@ -184,14 +186,17 @@ const claim = operation({
     const reward = ctx.require(rewards, id);
     const { funder, currency, attestors, cap, available } = reward;
     check(ctx.now <= reward.until, "DEADLINE_PASSED");
+
     // RW-5: only a registrar's verification ties an account to a legal entity.
     const { legalDigest } = requireVerified(ctx, claimant);
-    for (const it of attestors) requireIndependent(ctx, claimant, it);
+    for (const attestor of attestors) requireIndependent(ctx, claimant, attestor);
     const amount = requireEligibleWork(ctx, reward, { work, service });
     check(ctx.get(claimedWork, { reward: id, work }) === undefined, "REWARD_CLAIMED");
+
     const total = ctx.get(rewardTotals, { reward: id, legalDigest }) ?? 0;
     check(amount <= cap - total, "REWARD_CAP_REACHED", { amount, left: cap - total, currency });
     check(amount <= available, "REWARD_EXHAUSTED", { amount, left: available, currency });
+
     openObject(ctx, claimant);
     const claimId = ctx.newId("rwcl");
     const until = addNanos(ctx.now, reward.reviewTerm);
@@ -199,9 +204,11 @@ const claim = operation({
     const undecided = { decidedBy: undefined, reason: undefined, status: "PENDING" } as const;
     ctx.put(rewardClaims, claimId, { ...common, service, claimedAt: ctx.now, ...undecided });
     ctx.put(claimedWork, { reward: id, work }, claimId);
+
     ctx.put(rewardTotals, { reward: id, legalDigest }, addAmounts(total, amount));
     const reserved = addAmounts(reward.reserved, amount);
     ctx.put(rewards, id, { ...reward, available: Amount.of(available - amount), reserved });
+
     ctx.setTimer(claimLapses, until, { claim: claimId });
     ctx.emit(claimed, { claim: claimId, ...common, funder, currency });
   },

@@ -61,12 +61,14 @@ export const registerPart = operation({
     // F-13: the maker must check the file at once, and cannot challenge a wrong key.
     check(!file.isDirect, "CUSTODIANS_FIXED");
     ctx.require(currencies, currency);
+
     const version = ctx.newId("vers");
     const design = ctx.newId("dsgn");
     const fund = fundAccount(ctx);
     // The digest of the ciphertext is a secret salt, so holding the same file does not help to guess this.
     const digests = concatBytes(file.digest, must(file.plainDigest, "the digest of an encrypted file"));
     const contentDigest = chainDigest(ctx.chain, "unlisted-part", digests);
+
     addDependent(ctx, fund);
     ctx.put(designs, design, { owner: fund, head: version, seq: 1, current: 0, status: "UNLISTED" });
     ctx.put(designVersions, version, {
@@ -74,10 +76,14 @@ export const registerPart = operation({
       mediaType: "application/octet-stream",
       termsCode: "unlisted",
       status: "UNLISTED",
-      ...{ design, contentDigest, currency, claimedAt: ctx.now },
+      design,
+      contentDigest,
+      currency,
+      claimedAt: ctx.now,
       authors: [{ payee: fund, bps: BPS }],
       table: [{ version, amount: Amount.of(0) }],
     });
+
     const subject = { kind: "version", id: version } as const;
     ctx.put(attachments, subject, [{ role: "content", digest: contentDigest, file: id }]);
     ctx.put(files, id, { ...file, attachedTo: subject });

@@ -102,14 +102,17 @@ export const buy = operation({
       unitPrice,
       addressDigest,
     } = fields;
+
     const card = ctx.require(rateCards, id);
     check(card.status === "ACTIVE", "WRONG_STATUS", { reason: "the rate card is withdrawn" });
     check(card.revision === revision, "TERMS_CHANGED", { revision: card.revision });
+
     const colours = card.materials.find((it) => it.name === material)?.colours;
     check(colours !== undefined, "NOT_ON_CARD", { field: "material" });
     check(colours.includes(colour), "NOT_ON_CARD", { field: "colour" });
     const zone = shippingZoneOf(card, country);
     check(zone !== undefined, "NOT_ON_CARD", { field: "country" });
+
     const { transitTime } = zone;
     const terms: Terms = {
       ...standardTermsOf(card, transitTime, ctx.now),
@@ -118,12 +121,16 @@ export const buy = operation({
         kit: undefined,
         currency: card.currency,
       }),
-      ...{ buyer: ctx.acting, version, quantity, unitPrice },
+      buyer: ctx.acting,
+      version,
+      quantity,
+      unitPrice,
       charges: { shipping: zone.price, taxBps: card.taxBps },
     };
     checkDues(terms, fields.maxDuesPerUnit);
     checkPrices(card, terms, fields);
     checkPlacement(ctx, terms);
+
     const delivery = { country, addressDigest, transitTime };
     const purchase = { card: id, revision, material, colour, ...delivery, checkUntil: undefined };
     openOrder(ctx, terms, { purchase });

@@ -114,19 +114,21 @@ export function extendDispute<F extends Fields>(
     const canRule = dismissalOf(ctx, arbiter) === undefined && !includesId(sides, arbiter);
     if (canRule || dispute.hasBackup) return false;
   }
+
   const [successor] = eligibleArbiters(ctx, { ...dispute, id, sides: [...sides, ...related] });
   if (successor !== undefined) {
     if (arbiter === undefined) return false;
     dispute.appoint?.(successor);
     shareDocuments(ctx, documents, successor);
   }
+
   const period = ctx.parameter("rulingTerm");
-  ctx.put(disputeExtensions, id, Duration.of((ctx.get(disputeExtensions, id) ?? 0n) + period));
-  const until = must(
-    dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period),
-    "the deadline of a dispute",
-  );
+  const extendedBefore = ctx.get(disputeExtensions, id) ?? 0n;
+  ctx.put(disputeExtensions, id, Duration.of(extendedBefore + period));
+  const postponed = dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period);
+  const until = must(postponed, "the deadline of a dispute");
   ctx.setTimer<F>(timer, until, fields);
+
   for (const [at, party] of [...sides, successor].entries()) {
     if (party !== undefined && !includesId(sides.slice(0, at), party)) {
       ctx.emit(deadlineExtended, { case: dispute.case, party, successor, until });

@@ -165,19 +165,23 @@ export function advanceDraw(
   const { candidate, isRejected, replaced } = draw;
   const selection = selectionOf(terms, replaced);
   const others = eligibleArbiters(ctx, selection).filter((it) => !isSameId(it, candidate));
+  const [next] = others;
+
   // With one eligible arbiter, a rejection could change nothing.
-  if (candidate === undefined && others[0] !== undefined && others.length > 1) {
+  if (candidate === undefined && next !== undefined && others.length > 1) {
     const until = fromNow(ctx, "drawRejectionTerm");
-    ctx.put(arbiterDraws, terms.case, { ...draw, respondent, candidate: others[0], until });
-    ctx.emit(drawn, { ...about, candidate: others[0], until });
+    ctx.put(arbiterDraws, terms.case, { ...draw, respondent, candidate: next, until });
+    ctx.emit(drawn, { ...about, candidate: next, until });
     return { arbiter: undefined, until };
   }
+
   ctx.remove(arbiterDraws, terms.case);
   const kept =
     candidate !== undefined && canArbitrate(ctx, candidate, selection.sides) ? candidate : undefined;
   // AR-2: a rejected candidate stays if nobody else is eligible, so that a rejection cannot end the case.
-  const arbiter = isRejected ? (others[0] ?? kept) : (kept ?? others[0]);
+  const arbiter = isRejected ? (next ?? kept) : (kept ?? next);
   if (arbiter === undefined) return undefined;
+
   ctx.emit(appointed, { ...about, arbiter });
   shareDocuments(ctx, terms.documents, arbiter);
   return { arbiter, until: fromNow(ctx, rulingPeriod) };

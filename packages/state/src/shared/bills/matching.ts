@@ -160,12 +160,15 @@ export function matchBill<L extends BillLine, S extends Supply>(
       items.set(key, item);
     }
   }
+
   const sources = supplies.map((supply) => ({ supply, node: new FlowNode(), left: BigInt(supply.quantity) }));
   for (const { supply, node } of sources) {
     node.next.push(...keysOfSupply(supply).flatMap((it) => items.get(it) ?? []));
   }
+
   for (const targetOf of targets) {
     for (const { line, node } of sinks) node.target = targetOf(line);
+
     const exhausted = new Set<FlowNode>();
     let pathsLeft = PATHS_PER_NODE_MAX * (lines.length + supplies.length);
     for (const source of sources) {
@@ -177,6 +180,7 @@ export function matchBill<L extends BillLine, S extends Supply>(
       }
     }
   }
+
   return {
     lines: sinks.map(({ line, node }) => ({ line, filled: node.filled })),
     supplies: sources.map(({ supply, left }) => ({ supply, taken: supply.quantity - Number(left) })),

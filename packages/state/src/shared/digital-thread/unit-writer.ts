@@ -78,28 +78,32 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const after = { ...before, ...change };
   if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
   if (after.isRoyaltyUnpaid && after.royalty !== "DUE") after.isRoyaltyUnpaid = undefined;
-  const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
-  const isDeparture = formerOwner !== undefined && before.status === "LIVE";
   if ("children" in change) {
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
     );
   }
+
   ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
+
+  const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
+  const isDeparture = formerOwner !== undefined && before.status === "LIVE";
   if (isDeparture) ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
   // the maker's assessors count under every owner. Its parts can have other makers.
   if (formerOwner !== undefined && (!isSameId(formerOwner, before.maker) || before.children.length > 0)) {
     recordFormerOwner(ctx, id, formerOwner);
   }
+
   const hasOtherParts = after.children.length !== before.children.length;
   if (hasOtherParts) compareWithBill(ctx, id);
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
-  if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change))) {
-    publishAssembly(ctx, id);
-  }
-  if (["flag", "children", "quality", "compromisedSeal"].some((it) => it in change)) reportProblems(ctx, id);
+
+  const isAssemblyAffected = after.children.length > 0 && ("flag" in change || "parent" in change);
+  if (hasOtherParts || isAssemblyAffected) publishAssembly(ctx, id);
+  const affectsProblems = ["flag", "children", "quality", "compromisedSeal"].some((it) => it in change);
+  if (affectsProblems) reportProblems(ctx, id);
 }
 
 /**

@@ -202,10 +202,12 @@ function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsE
   const from = holdersOf(ctx, before);
   const to = holdersOf(ctx, after);
   if (!includesId([from.owner, from.custodian], ctx.acting)) return [];
+
   const loses = (right: "owner" | "custodian") =>
     isSameId(from[right], ctx.acting) && !isSameId(to[right], ctx.acting);
   const gains = (field: keyof Unit) => before[field] === undefined && after[field] !== undefined;
   const effects: GoodsEffectName[] = [];
+
   // L-11: an offer can replace an expired one whose timer has not run yet.
   const isNewOffer =
     after.offer !== undefined &&
@@ -214,16 +216,19 @@ function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsE
   const isPromised = isNewOffer || gains("isInTransit") || gains("lien") || gains("contract");
   if (isPromised || loses("owner") || loses("custodian")) effects.push("transfer");
   if (gains("parent")) effects.push("consumption");
-  // J-6: a test unit has no value.
-  if (after.status !== before.status && ["SCRAPPED", "RETIRED"].includes(after.status)) {
+
+  const endsLife = after.status !== before.status && ["SCRAPPED", "RETIRED"].includes(after.status);
+  if (endsLife) {
+    // J-6: a test unit has no value.
     return after.isTest ? effects : [...effects, "writeOff"];
   }
+
   const isFlagged = after.flag !== before.flag && after.flag !== "none";
   // A first verdict is part of making the unit.
   const losesPass = before.quality === "PASS" && after.quality === "FAIL";
   if (isFlagged || losesPass) effects.push("warning");
-  if (gains("hasDeviation") || after.unsealedSlots.length > before.unsealedSlots.length) {
-    effects.push("downgrade");
-  }
+
+  const losesSeal = after.unsealedSlots.length > before.unsealedSlots.length;
+  if (gains("hasDeviation") || losesSeal) effects.push("downgrade");
   return effects;
 }

@@ -73,6 +73,8 @@ export function restoreToStock(
   const owner = ctx.acting;
   const moved = addQuantities(source.moved, quantity);
   putLot(ctx, id, { ...source, [from]: Quantity.of(source[from] - quantity), moved });
+
+  const staysQuarantined = source.status === "QUARANTINED" && equalBytes(source.owner, owner);
   const into = addLot(ctx, quantity, {
     ...source,
     owner,
@@ -81,7 +83,7 @@ export function restoreToStock(
     certificates: source.certificates.filter((it) => includesId(certificates, it)),
     recycledFrom: undefined,
     positions,
-    status: source.status === "QUARANTINED" && equalBytes(source.owner, owner) ? "QUARANTINED" : "OPEN",
+    status: staysQuarantined ? "QUARANTINED" : "OPEN",
   });
   movePieces(ctx, source.batch, positions, into);
   ctx.emit(lotRestored, {
@@ -93,6 +95,7 @@ export function restoreToStock(
     positions,
     wasLost: from === "lost" || undefined,
   });
+
   link(ctx, "contains", { kind: "lot", id }, { kind: "lot", id: into });
   inheritIncomingFailure(ctx, id, into);
   return into;

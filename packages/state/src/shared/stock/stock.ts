@@ -120,14 +120,9 @@ export function addLot(
   if (attributes.batch === undefined && attributes.parents.length > 0) {
     inheritMakers(ctx, lot, attributes.parents, producers);
   }
-  if (attributes.positions !== undefined) {
-    ctx.put(initialPositions, lot, attributes.positions);
-    if (attributes.parents.some((id) => ctx.get(returnedPieces, { kind: "lot", id }))) {
-      ctx.put(returnedPieces, { kind: "lot", id: lot }, true);
-    }
-    const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);
-    if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
-  }
+  if (attributes.positions !== undefined)
+    recordPieceOrigin(ctx, lot, attributes.positions, attributes.parents);
+
   putLot(ctx, lot, {
     ...attributes,
     registered: quantity,
@@ -143,6 +138,22 @@ export function addLot(
     status: attributes.status ?? "OPEN",
   });
   return lot;
+}
+
+/** Records the positions that a new lot of pieces starts with, and what it inherits from its parents. */
+function recordPieceOrigin(
+  ctx: Context,
+  lot: Id<"lot">,
+  positions: NonNullable<LotAttributes["positions"]>,
+  parents: readonly Id<"lot">[],
+): void {
+  ctx.put(initialPositions, lot, positions);
+
+  const hasReturnedPieces = parents.some((id) => ctx.get(returnedPieces, { kind: "lot", id }));
+  if (hasReturnedPieces) ctx.put(returnedPieces, { kind: "lot", id: lot }, true);
+
+  const depths = parents.map((it) => ctx.get(lotDepths, it) ?? 0);
+  if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
 }
 
 /** Emitted once per part. */

@@ -131,16 +131,20 @@ export function passRecall(
     warnOfBlock(ctx, recall, to, author, by === "copy" ? author : undefined);
     return false;
   }
+
   const mayContain = author !== undefined || source?.mayContain === true;
   const isHoldersCopy = by === "copy" && author === undefined;
-  if (applyRecall(ctx, recall, to, isHoldersCopy ? "holder" : mayContain ? "nobody" : "issuer")) {
+  const usualPayer = mayContain ? "nobody" : "issuer";
+  if (applyRecall(ctx, recall, to, isHoldersCopy ? "holder" : usualPayer)) {
     if (mayContain) setMayContain(ctx, recall, to, true);
     return true;
   }
+
   // QU-6: a final copy adds no goods, so a decision about them still holds.
   if (kind === "mayContainNow") return false;
   // QU-6: without its decision, no job could use a lot of the failed batch, even with an acknowledgement.
   if (mayContain && isOwnFailure(ctx, recall, to)) return false;
+
   const isConfirmed = !mayContain && markOf(ctx, recall, to)?.mayContain === true;
   if (isConfirmed) setMayContain(ctx, recall, to, false);
   return reopenMark(ctx, recall, to) || isConfirmed;

@@ -257,24 +257,27 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const { to } = link;
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
+
   const reach = cause === "failure" ? reachOfFailure(ctx, recall, from, index) : "target";
   if (reach === "returns") followLater(ctx, recall, to, payer);
   if (isOpen && reach !== "target") return;
+
   const isFromAmendment = payer !== undefined && !isSameId(payer, blockerOf(ctx, recall));
   if (isOpen && isClosedTo(ctx, recall, link, isFromAmendment)) return;
   if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
-  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id)) {
-    return;
-  }
+  const isMachineJob = from.kind === "machine" && to.kind === "job";
+  if (isOpen && isMachineJob && !machineRecallCovers(ctx, recall, to.id)) return;
+
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
-  const isNew =
-    (from.kind === "version" && to.kind === "job") ||
-    passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
+  const passesThrough = from.kind === "version" && to.kind === "job";
+  const isNew = passesThrough || passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
+
   // PC-9: none of the earlier lots of returned pieces gets this mark, or the warning that replaces a block.
   if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot") {
     showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
   }
+
   const isNewlyRecycled = cause === "failure" && passRecycling(ctx, recall, from, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   const isIncomplete = isNewlyRecycled || to.kind === "unit";

@@ -42,6 +42,7 @@ function changePage(
 ): void {
   const { batch, first } = key;
   ctx.chargeSteps(PAGE_PIECES + positions.length);
+
   const before = expandRuns(ctx.get(pieceLabels, key) ?? [{ first, lot: batch, depth: 0, isVoid: false }]);
   const after = [...before];
   for (const range of positions) {
@@ -50,6 +51,7 @@ function changePage(
     }
   }
   if (after.every((it, at) => isSameState(it, before[at]))) return;
+
   const runs = after.filter((it, at) => !isSameState(it, after[at - 1]));
   const { hasher } = ctx.chain;
   const { seed } = ctx.require(pieceSeeds, batch);

@@ -168,26 +168,26 @@ function linkTrueLots(ctx: Context, job: Id<"job">, trueLots: LotQuantities, con
       reason: "the lot's marks are still arriving, so try again",
     });
   }
+
   const listed = ctx.require(jobs, job).lots;
+  const listedIds = listed.map((it) => it.lot);
+  const consumedIds = listed.filter((it) => it.consumed !== undefined).map((it) => it.lot);
   const correction = correctionOf(ctx, job);
-  const ids = listed.map((it) => it.lot);
-  const unlisted = trueLots.filter((it) => !includesId(ids, it.lot));
-  const inputs = [
-    ...correction.linked,
-    ...listed.filter((it) => it.consumed !== undefined).map((it) => it.lot),
-  ];
-  const fresh = trueLots.map((it) => it.lot).filter((it) => !includesId(inputs, it));
-  const linked = [...correction.linked, ...fresh];
-  const unlinked = fresh.filter((it) => !includesId(ids, it));
-  check(new Set([...ids, ...linked].map(bytesToKey)).size <= JOB_LOTS_MAX, "LIST_FULL", {
-    max: JOB_LOTS_MAX,
-  });
+  const knownInputs = [...correction.linked, ...consumedIds];
+  const newInputs = trueLots.map((it) => it.lot).filter((it) => !includesId(knownInputs, it));
+
+  const linked = [...correction.linked, ...newInputs];
+  const lotCount = new Set([...listedIds, ...linked].map(bytesToKey)).size;
+  check(lotCount <= JOB_LOTS_MAX, "LIST_FULL", { max: JOB_LOTS_MAX });
   ctx.put(jobCorrections, job, { ...correction, linked });
+
   const used = new Set(consumed.filter((it) => it.quantity > 0).map((it) => bytesToKey(it.lot)));
-  const shown = unlisted
-    .filter((it) => used.has(bytesToKey(it.lot)))
+  const newlyListed = trueLots
+    .filter((it) => !includesId(listedIds, it.lot) && used.has(bytesToKey(it.lot)))
     .map(({ lot }) => ({ lot, reserved: ZERO }));
-  changeJob(ctx, job, { lots: withConsumption([...listed, ...shown], consumed, 1) });
+  changeJob(ctx, job, { lots: withConsumption([...listed, ...newlyListed], consumed, 1) });
+
+  const unlinked = newInputs.filter((it) => !includesId(listedIds, it));
   for (const id of unlinked) link(ctx, "mayContain", { kind: "lot", id }, { kind: "job", id: job });
 }
 

@@ -166,19 +166,18 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
   requirePositiveQuantity(quantity);
   requireLotDates(ctx, dates);
+
   const design = ctx.require(designVersions, version);
   const unit = unitOfVersion(design);
   const material = { class: drawClass(ctx, batch, unit), unit, programme, digest: ZERO_DIGEST };
   check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
     reason: "the part is not counted in pieces",
   });
+
   const positions = pieces && serialiseBatch(ctx, lot, version, quantity, pieces);
-  addLot(
-    ctx,
-    quantity,
-    { ...newProvenance(ctx), ...material, ...dates, version, batch: lot, positions },
-    lot,
-  );
+  const attributes = { ...newProvenance(ctx), ...material, ...dates, version, batch: lot, positions };
+  addLot(ctx, quantity, attributes, lot);
+
   const madeOn = Nanos.of(ctx.now - (ctx.now % DAY));
   ctx.put(batches, lot, {
     version,
@@ -192,27 +191,35 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
     partName: nameToRecord(design),
   });
   fixUnit(ctx, version);
-  const previous = ctx.get(batchNumbers, { maker, version, number });
-  if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
-  const replaced = replacedLots(ctx, batch, previous);
-  const predecessors = distinctIds(previous ? [previous, ...replaced] : replaced);
-  if (predecessors.length > 0) ctx.put(batchPredecessors, lot, predecessors);
-  ctx.put(batchDetails, lot, {
-    job,
-    supplier,
-    isMachineSigned: ctx.machine && true,
-    firstDelivery: joinOutsideBatch(ctx, lot, batch),
-  });
+
+  const predecessors = recordPredecessors(ctx, lot, batch);
+  const firstDelivery = joinOutsideBatch(ctx, lot, batch);
+  ctx.put(batchDetails, lot, { job, supplier, isMachineSigned: ctx.machine && true, firstDelivery });
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
+
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   link(ctx, "contains", { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
+
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of predecessors) {
     link(ctx, "mayContain", { kind: "lot", id }, { kind: "lot", id: lot });
     if (origin === "imported") inheritDeviation(ctx, id, lot);
   }
   return lot;
+}
+
+/** Assigns the batch number to `lot`. Stores and returns the lot that had the number and the lots that it replaces. */
+function recordPredecessors(ctx: Context, lot: Id<"lot">, batch: NewBatch): readonly Id<"lot">[] {
+  const { version, number } = batch;
+  const numberKey = { maker: ctx.acting, version, number };
+  const previous = ctx.get(batchNumbers, numberKey);
+  if (number !== "") ctx.put(batchNumbers, numberKey, lot);
+
+  const replaced = replacedLots(ctx, batch, previous);
+  const predecessors = distinctIds(previous ? [previous, ...replaced] : replaced);
+  if (predecessors.length > 0) ctx.put(batchPredecessors, lot, predecessors);
+  return predecessors;
 }
 
 function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
@@ -275,6 +282,7 @@ export function addDeclaredJob(
   const id = ctx.newTrackedId("job");
   const { version, order } = plan;
   reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
+
   const job: Job = {
     ...NEW_JOB,
     ...plan,
@@ -294,9 +302,11 @@ export function addDeclaredJob(
   ctx.put(jobs, id, job);
   recordJobStart(ctx, id);
   linkJob(ctx, id, acknowledged);
+
   if (order !== undefined) return { id, job };
   // The output empties the hold, so the stored job never names it.
-  return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
+  const royaltyHold = holdRoyalties(ctx, id, plan, quantity);
+  return { id, job: { ...job, royaltyHold } };
 }
 
 export const IMPORT_CODES = [

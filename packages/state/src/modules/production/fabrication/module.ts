@@ -110,6 +110,7 @@ const open = operation({
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
     requireWithin(ctx, dueBy, "deadlineMax");
+
     const job = ctx.newTrackedId("job");
     const plan = planOf(ctx, purpose, settingsDigest);
     if (plan.kit !== undefined) {
@@ -117,16 +118,19 @@ const open = operation({
       check(equalBytes(tested.settingsDigest, settingsDigest), "KIT_MISMATCH");
       check(tested.machineModel === equipment.model, "MACHINE_UNSUITABLE");
     }
+
     const { order, version, kit } = plan;
     const type = purpose.kind;
     const request = { maker, version, machine, order, test: type === "test" };
     requireJobSize(ctx, version, type, quantity);
     reserveLicence(ctx, plan, request, job, quantity);
     reserveLots(ctx, plan, lots);
+
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
     recordSettingsUse(ctx, settingsDigest);
     ctx.setTimer(JOB_OVERDUE, dueBy, { job });
+
     const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, quantity) : undefined;
     ctx.put(jobs, job, {
       ...NEW_JOB,
@@ -144,6 +148,7 @@ const open = operation({
       dueBy,
       status: "OPEN",
     });
+
     emitJobEvent(ctx, opened, {
       job,
       maker,

@@ -43,12 +43,14 @@ export function createUnit(
   unit = ctx.newId("unit"),
 ): Id<"unit"> {
   const { maker, order, version, kit } = job;
+
   // PC-4: a piece is identified by its batch and position, so no other item can prevent its conversion.
   const isPiece = submitted.batch !== undefined;
   if (!isPiece) claimUnitSerial(ctx, maker, version, serial);
   if (!isPiece || ctx.get(unitSerials, { maker, serial }) === undefined) {
     ctx.put(unitSerials, { maker, serial }, unit);
   }
+
   const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
     passport: passportOf(ctx, job),
@@ -88,6 +90,7 @@ export function createUnit(
     isRoyaltyUnpaid: (job.type === "order" && royaltyPerUnit(job.table) > 0) || undefined,
     ...submitted,
   });
+
   emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
   linkNewUnit(ctx, unit, id, version);
   return unit;

@@ -152,8 +152,10 @@ export function recordOutput(
   if (licence !== undefined) {
     useQuota(ctx, licence, { made: quantity, scrapped: scrap, test: type === "test" });
   }
+
+  const consumption = consume(ctx, id, job, consumed);
   changeJob(ctx, id, {
-    lots: flagLateInputs(job, consume(ctx, id, job, consumed)),
+    lots: flagLateInputs(job, consumption),
     made: job.made + quantity,
     scrapped: addQuantities(Quantity.of(job.scrapped), Quantity.of(scrap)),
   });
@@ -161,8 +163,10 @@ export function recordOutput(
     requireUsableLot(ctx, id, lot);
     confirmMarks(ctx, lot, id);
   }
+
   emitJobEvent(ctx, produced, { job: id, units: quantity, scrap });
   if (type === "stock") payDues(ctx, job, job.royaltyHold, quantity);
+
   if (quantity === 0) return;
   recordJobOutput(ctx, id);
   reportToOwner(ctx, job.version, quantity);

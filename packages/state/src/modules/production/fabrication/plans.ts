@@ -93,19 +93,24 @@ export function planOf(ctx: Context, purpose: Purpose, settings: Digest | undefi
     if (order.terms.kit === undefined && settings !== undefined) requireNoKitFeeOwed(ctx, order, settings);
     return orderPlan(ctx, purpose.order);
   }
+
   const { version: id, licence } = purpose;
   const hasConsent = mayMakePart(ctx, id, ctx.acting);
   if (hasConsent) requireVerified(ctx, ctx.acting);
   else requireRole(ctx, ctx.acting, "maker");
+
   const version = requireAvailableVersion(ctx, id);
   check((licence === undefined) === (hasConsent || isLicenceFree(version)), "LICENCE_MISMATCH");
+
   const { priceSeq, currency, table } = version;
   const plan = { order: undefined, version: id, priceSeq, currency, table, licence };
   // Test units can never be sold, so they owe nothing.
   if (purpose.kind === "test") return { ...plan, kit: undefined, fee: Amount.of(0) };
+
   const kit = settings && findLiveKit(ctx, id, settings);
   check(kit === purpose.kit || isSameId(kit, purpose.kit), "KIT_MISMATCH");
   const fee = kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee;
+
   // J-1: the designer or the kit's author could otherwise raise the price after the maker has read it.
   const amount = addAmounts(royaltyPerUnit(table), fee);
   check(amount <= (purpose.maxPerUnit ?? amount), "TERMS_CHANGED", { amount, currency });

@@ -81,16 +81,18 @@ export const register = operation({
   run(ctx, { type, proof, ...fields }) {
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
+
     // A delegation without a role can list this operation, but no approver would see it.
-    check(
-      ctx.delegate === undefined || staffOf(ctx, owner, ctx.delegate, ctx.now) !== undefined,
-      "NOT_PERMITTED",
-    );
+    const isOwnerOrStaff =
+      ctx.delegate === undefined || staffOf(ctx, owner, ctx.delegate, ctx.now) !== undefined;
+    check(isOwnerOrStaff, "NOT_PERMITTED");
     requireVerified(ctx, owner);
+
     // I-10: serials are unique per registrant, so nobody can block a machine by registering its serial first.
     const serialKey = { registrant: owner, model, serial };
     check(ctx.get(machineSerials, serialKey) === undefined, "DUPLICATE");
     if (parent !== undefined) requireOwnMachine(ctx, parent);
+
     openObject(ctx, owner);
     const id = ctx.newId("mach");
     claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "machine", id }, binding: owner, proof });
@@ -109,6 +111,7 @@ export const register = operation({
       offer: undefined,
       status: "ACTIVE",
     });
+
     ctx.emit(machineRegistered, { machine: id, owner, type, model, serial, key });
   },
 });

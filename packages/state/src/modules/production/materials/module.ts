@@ -294,6 +294,7 @@ function mergeAttributes(
   const others = parts.slice(1);
   for (const lot of parts) check(lot.reserved === 0, "LOT_RESERVED");
   for (const lot of others) check(isSameMaterial(first, lot), "LOTS_MISMATCH");
+
   const commonCertificates = sharedIds(parts.map((it) => it.certificates));
   const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
   return {

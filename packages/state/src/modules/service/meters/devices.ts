@@ -97,15 +97,18 @@ export const bind = operation({
     // A participant, session or machine key would let a person sign readings.
     check(ctx.get(keys, key) === undefined, "KEY_USED");
     check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
+
     const chain = usageChainOf(ctx, unit);
     const [before] = chain;
     const meters = matchPlan(ctx, unit, values).map(({ meter, value, maxRate }) => {
       const signed = before.device?.meters.find((it) => it.meter === meter)?.signed ?? 0;
       return { meter, value, signed, allowance: maxRate.per };
     });
+
     const record = mapMeters(before, (entry) => {
       const shown = valueFor(values, entry.meter);
       if (shown === undefined) return entry;
+
       const state = meterStateOf(chain, entry.meter);
       const total = before.device === undefined ? Math.max(state.total, shown) : state.total;
       requireBoundedTotal(total);
@@ -113,6 +116,7 @@ export const bind = operation({
       const unmetered = state.unmetered + secondsUnmetered(ctx.now, state.readAt, installedAt);
       return shiftMeter(entry, total - entry.total.offset, unmetered - entry.unmetered.offset);
     });
+
     // A replacement must not move the device time back, or old readings of the same key would be valid again.
     const at = before.device !== undefined && before.device.at > ctx.now ? before.device.at : ctx.now;
     const certifier = ctx.acting;
@@ -177,12 +181,14 @@ export const submit = operation({
     const metered = requireInService(ctx, unit);
     const [before] = usageChainOf(ctx, unit);
     const device = before.device ?? refuse("METER_NOT_BOUND");
+
     const message = meterReadingDigest(ctx.chain, { unit, at, values });
     const item = { algorithm: "ed25519", publicKey: device.key, message, signature } as const;
     check(ctx.chain.verifier.verify(item), "READING_UNSIGNED");
     requireSubmitter(ctx, unit, metered);
     check(at > device.at, "METER_ROLLBACK", { at, previous: device.at });
     requireWithin(ctx, at, "skew");
+
     const meters = matchPlan(ctx, unit, values).map(({ meter, value, maxRate }) => {
       const last = must(
         device.meters.find((it) => it.meter === meter),
@@ -195,6 +201,7 @@ export const submit = operation({
       if (rise > 0) requireBoundedTotal(entry.total.offset + rise);
       return shiftMeter(entry, rise, 0);
     });
+
     const hasRisen = meters.some((it) => it.value !== valueFor(device.meters, it.meter));
     putUsage(ctx, unit, record, hasRisen);
     // A reading can only add faults, and the ancestors depend on the unit's own meters only through those.

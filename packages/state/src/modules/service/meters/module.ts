@@ -51,7 +51,7 @@ import {
   updateAncestors,
 } from "../../../shared/digital-thread/usage.ts";
 import { requireNotOffered } from "../../designs/versions.ts";
-import { install, installUnit, remove, removeUnit } from "../../units/module.ts";
+import { install, installUnit, remove, removeUnit } from "../../units/assemblies.ts";
 import {
   requireAuthorised,
   requireCertified,

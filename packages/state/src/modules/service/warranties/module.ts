@@ -174,11 +174,13 @@ function endClaim(
 ): void {
   const { unit, claimant, warrantor, fee } = record;
   const isUnhonoured = outcome === "UNHONOURED";
+
+  const stakes = [
+    { payer: warrantor, hold: record.warrantorStake, hasLost: isUnhonoured },
+    { payer: claimant, hold: record.claimantStake, hasLost: !isUnhonoured },
+  ];
   const refunded: Id<"acct">[] = [];
-  for (const [payer, hold, hasLost] of [
-    [warrantor, record.warrantorStake, isUnhonoured],
-    [claimant, record.claimantStake, !isUnhonoured],
-  ] as const) {
+  for (const { payer, hold, hasLost } of stakes) {
     if (hold === undefined) continue;
     if (ruling !== undefined && hasLost) {
       postHold(ctx, hold, ruling.arbiter, must(fee, "a staked fee").amount);
@@ -187,6 +189,7 @@ function endClaim(
       refunded.push(payer);
     }
   }
+
   if (isUnhonoured) recordUnhonoured(ctx, record);
   closeObject(ctx, claimant);
   ctx.remove(openWarrantyClaims, { unit, claimant });

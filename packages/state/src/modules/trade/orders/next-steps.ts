@@ -161,6 +161,7 @@ function otherwiseOf(
   if (ruling !== undefined) {
     return { kind: "settle", cause: "ruling", settlement: settlementOf(order, ruling.ruling, until) };
   }
+
   if (dispute === undefined) {
     const settlement = settlementOf(order, pendingOutcome(order), until);
     if (status === "DELIVERED" || status === "OVERDUE") {
@@ -168,6 +169,7 @@ function otherwiseOf(
     }
     return { kind: "overdue", refund: overdueRefund(order), settlement };
   }
+
   if (dispute.backup === undefined) return { kind: "backup" };
   const backup = state.get(participants, dispute.backup);
   if (backup === undefined) return { kind: "unknown" };
@@ -176,6 +178,7 @@ function otherwiseOf(
     if (access === "partial") return { kind: "unknown" };
     if (canExtend(state, id)) return { kind: "extend" };
   }
+
   const settlement = settlementOf(order, outcomeWithoutRuling(order), until);
   return { kind: "settle", cause: "noRuling", settlement };
 }

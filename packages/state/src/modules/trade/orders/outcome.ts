@@ -50,17 +50,21 @@ export interface Settlement {
 export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settlement {
   const { terms, inspectionEarned } = order;
   const payable = without(order.units, ruling.voidUnits);
+
   // a buyer must not raise the penalty by accepting a unit at the end of a notice.
   const deadline = finalDeadline(terms);
   const times = tenderTimes(order, payable, order.ruling?.at ?? now).map((it) =>
     it < deadline ? it : deadline,
   );
   const division = dividePayment(terms, times, ruling);
+
   const { fund, royalties, kitFee, earned, charges } = division;
   const inspection = Amount.of(inspectionEarned - bpsOf(inspectionEarned, ruling.inspectionBps ?? 0));
   const extras = inspection + (charges === undefined ? 0 : charges.shipping + charges.tax);
+
   const fee = order.ruling === undefined ? Amount.of(0) : terms.arbiterFee;
-  const buyer = bpsOf(fee, ruling.feeOnBuyerBps);
+  const buyerFee = bpsOf(fee, ruling.feeOnBuyerBps);
+
   return {
     ruling,
     payable,
@@ -69,7 +73,7 @@ export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settleme
     total: Amount.of(fund + royalties + kitFee + earned + extras),
     // The cover for the fee is never forfeited. A maker in default could otherwise dispute at the buyer's cost.
     forfeited: bpsOf(Amount.of(terms.bond - terms.arbiterFee), ruling.bondBps),
-    arbiterFee: { buyer, maker: Amount.of(fee - buyer) },
+    arbiterFee: { buyer: buyerFee, maker: Amount.of(fee - buyerFee) },
   };
 }
 

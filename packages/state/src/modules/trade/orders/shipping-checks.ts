@@ -36,31 +36,41 @@ export function shippingObstacles(ctx: Reader, order: Order): ReadonlySet<Obstac
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
 function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): boolean {
   if (terms.lotStandards.length + terms.unitStandards.length === 0) return true;
+
   const jobIds = distinctIds(ids.map((id) => ctx.require(units, id).job));
   const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
   // A job that consumed nothing would meet every standard.
-  if (terms.lotStandards.length > 0 && inputs.some((all) => all.every((it) => it.consumed === undefined))) {
-    return false;
-  }
+  const hasJobWithoutInputs = inputs.some((jobLots) => jobLots.every((it) => it.consumed === undefined));
+  if (terms.lotStandards.length > 0 && hasJobWithoutInputs) return false;
   const lotIds = distinctIds(inputs.flat().map((it) => it.lot));
-  // Cache the lookups: an order's units can come from thousands of lots that share certificates.
-  const cache = new Map<string, string | undefined>();
-  const standardOf = (id: Id<"cert">) => {
-    const key = bytesToKey(id);
-    if (!cache.has(key)) {
-      cache.set(key, isValid(ctx, id) ? bytesToKey(ctx.require(certificates, id).standard) : undefined);
-    }
-    return cache.get(key);
-  };
+
+  const standardOf = cachedStandardLookup(ctx);
   const covers = (issued: readonly Id<"cert">[], required: Terms["lotStandards"]) => {
     if (required.length === 0) return true;
     const met = new Set(issued.map(standardOf));
     return required.every((standard) => met.has(bytesToKey(standard)));
   };
+
   return (
     ids.every((id) => covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
     lotIds.every((lot) => covers(ctx.require(lots, lot).certificates, terms.lotStandards))
   );
+}
+
+/**
+ * Returns a function that gives the standard of a certificate, or undefined if the certificate is not valid. It
+ * caches its results, because an order's units can come from thousands of lots that share certificates.
+ */
+function cachedStandardLookup(ctx: Reader): (certificate: Id<"cert">) => string | undefined {
+  const cache = new Map<string, string | undefined>();
+  return (id) => {
+    const key = bytesToKey(id);
+    if (!cache.has(key)) {
+      const standard = isValid(ctx, id) ? bytesToKey(ctx.require(certificates, id).standard) : undefined;
+      cache.set(key, standard);
+    }
+    return cache.get(key);
+  };
 }
 
 function isValid(ctx: Reader, id: Id<"cert">): boolean {

@@ -155,19 +155,23 @@ const publish = operation({
     const { priceSeq, table, fundBps, ...kit } = priceOf(ctx, { ...agreement, kit: undefined });
     const price = { priceSeq, table, fundBps };
     const decidedBy = checkDeadlines(ctx, { bidding, chooseBy, dueAt, closesAt });
+
     const maxQuote = { unitPrice: maxUnitPrice, acceptBy: dueAt, dueAt };
     const maxTerms = { ...agreement, ...price, ...kit, ...maxQuote, buyer };
     checkDues(maxTerms, fields.maxDuesPerUnit);
     checkTerms(ctx, maxTerms);
     checkRoles(ctx, maxTerms);
     checkIndependence(ctx, maxTerms);
+
     if (agreement.paymentTerms !== undefined) requireCreditworthy(ctx);
     requireRoleUntil(ctx, agreement.carrier, "carrier", decidedBy);
     requireRoleUntil(ctx, agreement.arbiter, "arbiter", decidedBy);
     requireArbiterFee(ctx, currency, agreement.arbiterFee);
+
     openObject(ctx, buyer);
     // otherwise an arbiter or carrier could close its account, so that no order could be created.
     retainParties(ctx, agreement);
+
     const id = ctx.newTrackedId("rfq");
     const owner = { kind: "object", id } as const;
     // FI-1: the budget ignores payment terms, because the kit fee in the escrow depends on the winning bid.
@@ -184,16 +188,15 @@ const publish = operation({
         hold: takeHold(ctx, { payer: buyer, currency, amount: bonus, owner }),
       },
     };
+
     const submitted = { buyer, agreement, maxUnitPrice, dueAt, eligibility, bidding, chooseBy, parent };
     const initial = { decidedBy, bids: [], until: closesAt, status: "OPEN" } as const;
     addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
     const { version, quantity } = agreement;
     addSubOrder(ctx, parent, { version, rfq: id, order: undefined });
-    shareVersion(
-      ctx,
-      { ...agreement, buyer },
-      eligibility.invited.length === 0 ? "all" : eligibility.invited,
-    );
+    const readers = eligibility.invited.length === 0 ? "all" : eligibility.invited;
+    shareVersion(ctx, { ...agreement, buyer }, readers);
+
     ctx.emit(published, { rfq: id, buyer, version, currency, quantity, maxUnitPrice, dueAt, closesAt });
   },
 });
