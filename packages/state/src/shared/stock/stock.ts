@@ -120,8 +120,9 @@ export function addLot(
   if (attributes.batch === undefined && attributes.parents.length > 0) {
     inheritMakers(ctx, lot, attributes.parents, producers);
   }
-  if (attributes.positions !== undefined)
+  if (attributes.positions !== undefined) {
     recordPieceOrigin(ctx, lot, attributes.positions, attributes.parents);
+  }
 
   putLot(ctx, lot, {
     ...attributes,
