@@ -70,8 +70,8 @@ export interface BuiltGenesis {
 
 const hashing = { hasher: portableHasher };
 
-export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
-  const body: GenesisBody = {
+function bodyOf(plan: GenesisPlan): GenesisBody {
+  return {
     name: plan.name,
     time: plan.time,
     participants: plan.participants.map(({ signer, name, roles }) => ({
@@ -101,12 +101,18 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     domains: plan.domains ?? [],
     channel: plan.channel,
   };
+}
+
+export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
+  const body = bodyOf(plan);
   const digest = genesisDigest(hashing, body);
+
   const indexByKey = new Map(body.participants.map(({ key }, at) => [bytesToKey(key), at]));
   const idOf = ({ publicKey }: Signer) => {
     const index = must(indexByKey.get(bytesToKey(publicKey)), "participant in the genesis plan");
     return deriveId(portableHasher, "acct", digest, 0, index);
   };
+
   const genesis = { format: CHAIN_FORMAT, body, proofs: signEntries(plan, body) };
   return { json: toJson(genesisSchema, genesis), chainId: chainIdOf(body.name, digest), idOf };
 }

@@ -228,7 +228,8 @@ export class LightClient {
   /** Throws STALE if a block with this time is older than the maximum age. */
   requireFresh(time: Nanos): void {
     if (this.isFresh(time)) return;
-    const [age, max] = [this.ageMs(time), this.maxAgeMs].map((ms) => Math.round(ms / 1_000));
+    const age = Math.round(this.ageMs(time) / 1_000);
+    const max = Math.round(this.maxAgeMs / 1_000);
     throw this.stale(`its latest block is ${age} s old, and the maximum is ${max} s`);
   }
 
@@ -306,6 +307,7 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
   const { quorum } = witnesses;
   const urls = distinctWitnesses(witnesses);
   const witnessAt = must(options.witnessAt, "the option witnessAt, because the trust point has witnesses");
+
   const failures: string[] = [];
   const ask = async (url: string): Promise<readonly TrustedSet[]> => {
     const copy = set.detached();
@@ -316,6 +318,7 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
       return [reported];
     } catch (error) {
       if (!isNodeFailure(error)) throw error;
+
       // An expired set proves nothing, so its keys must not be able to stop the client.
       const { conflict } = reported.state;
       if (conflict !== undefined && isTrusted) set.stop(conflict);
@@ -324,19 +327,21 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
     }
   };
   const reports = (await Promise.all(urls.map(ask))).flat();
+
   const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
   const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
   const [first] = agreeing;
-  if (first === undefined || agreeing.length < quorum || rivals.length >= quorum) {
+  const isUndecided = agreeing.length < quorum || rivals.length >= quorum;
+  if (first === undefined || isUndecided) {
     const counts = `${agreeing.length} of ${urls.length} report the same validators, and ${quorum} must`;
     const others = rivals.length === 0 ? [] : [`${rivals.length} report other validators`];
-    throw new ClientError(
-      "WITNESSES_DISAGREE",
-      set.chain.chainId,
-      [counts, ...others, ...failures].join("; "),
-    );
+    const detail = [counts, ...others, ...failures].join("; ");
+    throw new ClientError("WITNESSES_DISAGREE", set.chain.chainId, detail);
   }
+
   set.renew({ ...first.state, confirmedAt: set.now });
   // N-159: this compares the witnesses' certificates with each other, and with those of the node.
-  for (const { state } of agreeing) if (state.latest !== undefined) set.verifyFinality(state.latest);
+  for (const { state } of agreeing) {
+    if (state.latest !== undefined) set.verifyFinality(state.latest);
+  }
 }

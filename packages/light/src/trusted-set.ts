@@ -181,21 +181,30 @@ export class TrustedSet {
       const detail = `they were last confirmed on ${timeToText(state.confirmedAt)}, so no signature was checked`;
       throw new ClientError("TRUST_EXPIRED", this.chain.chainId, detail);
     }
-    if (since !== recentState.epoch || state.witnessedAt !== recentState.witnessedAt) this.recent.clear();
+
+    const hasSetChanged = since !== recentState.epoch || state.witnessedAt !== recentState.witnessedAt;
+    if (hasSetChanged) this.recent.clear();
     this.recentState = state;
+
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
     const { height } = finality;
     const known = this.recent.get(height);
     if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality))) {
       return true;
     }
+
     const committeeOf = () => new Committee(since, validators);
     const messages = new MessageVerifier(this.chain, committeeOf, this.crypto.verifier);
     const verified = messages.verify({ kind: "finality", finality });
     if (isRejection<VerifyCode>(verified)) return verified;
-    for (const other of [known, latest]) if (other !== undefined) this.compare(other, finality);
+
+    if (known !== undefined) this.compare(known, finality);
+    if (latest !== undefined) this.compare(latest, finality);
+
     this.recent.set(height, finality);
-    for (const old of this.recent.keys()) if (this.recent.size > RECENT_MAX) this.recent.delete(old);
+    for (const old of this.recent.keys()) {
+      if (this.recent.size > RECENT_MAX) this.recent.delete(old);
+    }
     if (height > (latest?.height ?? 0)) this.update({ latest: finality });
     return true;
   }

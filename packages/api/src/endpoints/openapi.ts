@@ -205,14 +205,14 @@ export function openApi(table: readonly Route[], disabled: readonly string[] = [
   const omitted = namesOnlyIn(disabled, "keyspace");
   const entities = catalog.entities.filter((it) => !omitted.includes(it.name));
   const names = componentNames(routes, entities);
+
   const byPath = Map.groupBy(routes, ({ path }) => path);
-  const paths = [...byPath].map(([path, all]) => {
-    return [
-      path,
-      Object.fromEntries(all.map((it) => [it.method.toLowerCase(), operationOf(it, names)])),
-    ] as const;
+  const paths = [...byPath].map(([path, methods]) => {
+    const operations = methods.map((it) => [it.method.toLowerCase(), operationOf(it, names)] as const);
+    return [path, Object.fromEntries(operations)] as const;
   });
   const schemas = [...names].map(([shape, name]) => [name, inlineSchemaOf(shape, names)] as const);
+
   const document = {
     openapi: "3.1.0",
     info: {

@@ -158,24 +158,31 @@ export class OpenChain {
 
   private validate(open: OpenCut): Evaluation {
     const { cut } = open;
+
     // E-1: which lanes a cut contains is known only after executing the block `window` heights below it.
     if (this.state.executedHeight < cut.height - this.state.params.window) return { kind: "needsParent" };
     const parent = this.parentOf(cut.height, cut.parent);
     if (parent === undefined) return { kind: "needsParent" };
+
     // C-1: a cut lists exactly one tip (last covered batch) for each lane.
     const roster = this.state.rosterAt(cut.height);
     if (cut.tips.length !== roster.length) return this.reject(open, "C-1 TIPS");
+
     const advances = this.advances(roster, parent, cut.tips);
     if (Array.isArray(advances.missing)) return { kind: "needsBatches", ids: advances.missing };
     if (advances.reason !== undefined) return this.reject(open, advances.reason);
+
     const isRecovery = cut.recovery !== undefined;
     if (isRecovery && advances.farthest > 0) return this.reject(open, "K-2 TIPS");
+
     const point = this.extend(parent, cut.height, advances.lanes, isRecovery ? cut.horizon : undefined);
     if (isRejection(point)) return this.reject(open, `C-2 ${point}`);
     if ("missing" in point) return { kind: "needsBodies", records: point.missing };
+
     // C-2: the horizon is determined by the tips. The leader cannot choose it.
     if (point.horizon !== cut.horizon) return this.reject(open, "C-2 HORIZON");
     if (this.tooManyLive(point)) return this.reject(open, "C-3 LIVE");
+
     open.point = point;
     open.positions = advances.positions;
     open.tipsAdvance = advances.farthest;
@@ -216,16 +223,19 @@ export class OpenChain {
     let reason: string | undefined;
     let farthest = 0;
     let bytes = 0;
+
     roster.forEach((key, i) => {
       const tip = tips[i];
       const from = this.positionAtParent(parent, key, i);
       const lane = this.lanes.get(key);
       if (tip === undefined || lane === undefined) return;
+
       // C-3: the lane advances too far. Checking this first avoids requesting batches for an invalid cut.
       if (tip.seq > from.seq + this.state.params.laneAheadBatches) {
         reason = "C-3 AHEAD";
         return;
       }
+
       const path = lane.path(from, tip);
       if (path === undefined) {
         const id = tip.seq > from.seq ? lane.markNeeded(tip) : undefined;
@@ -235,18 +245,22 @@ export class OpenChain {
         else missing.push(id);
         return;
       }
+
       const pathBytes = path.reduce((sum, held) => sum + held.bytes, 0);
       bytes += pathBytes;
       const share = this.fractionOfLimit(path.length, pathBytes);
       farthest = Math.max(farthest, share);
       if (share > 1) reason = "C-3 AHEAD";
+
       const last = path[path.length - 1];
       const position = last === undefined ? from : positionOf(last);
       positions.push(position);
+
       const counts = i < this.state.committee.n && !lane.dead;
       if (lane.dead && path.length > 0) reason = "E-1 DEAD LANE";
       lanes.push({ key, tip, head: position.head, batches: path, counts });
     });
+
     return { lanes, positions, missing: missing.length > 0 ? missing : undefined, reason, farthest, bytes };
   }
 

@@ -105,24 +105,28 @@ export class Sightings {
     const { metadata } = record;
     if (metadata === undefined || record.isSighted || record.orderedAt !== undefined) return;
     if (!this.context.state.runsLane) return;
+
     const { committee } = this.context.state;
     const carriers = record.carrierCount;
     const isTimely = this.isTimely(metadata, timestamp, carriers);
+
     // O-2: an ordered or expired transaction may have been sighted before, in a batch since pruned.
-    if (
-      this.context.state.isFinished(record) ||
-      !(isTimely || this.isTimely(metadata, timestamp, committee.n))
-    ) {
+    const isFinished = this.context.state.isFinished(record);
+    const canBeSighted = !isFinished && (isTimely || this.isTimely(metadata, timestamp, committee.n));
+    if (!canBeSighted) {
       this.decline(record, "WINDOW");
       return;
     }
+
     if (!isTimely) {
       // S-2 (a): wait, because the required validity drops with each further lane that carries it.
       this.wait(record, "validity");
       return;
     }
+
     const isShared = carriers > committee.f;
-    if (!isShared && !this.admission.accepts(metadata.sender, record.txid)) this.wait(record, "sender");
+    const passesSenderCheck = isShared || this.admission.accepts(metadata.sender, record.txid);
+    if (!passesSenderCheck) this.wait(record, "sender");
     else if (this.hasCapacityFor(record)) this.sight(record, timestamp);
     else this.wait(record, "capacity");
   }
@@ -179,22 +183,26 @@ export class Sightings {
     const isOwn = this.context.state.isSelf(lane.key);
     const counts = this.carriers.counts(lane);
     const settledUntil = this.settledUntil();
+
     let latest = 0n;
     batch.records.forEach((record, i) => {
       const timestamp = batch.timestamps[i] ?? Nanos.max;
       if (isOwn) this.noteUncovered(record, timestamp, settledUntil);
       if (this.context.state.isFinished(record)) return;
       if (isOwn) this.markSighted(record);
+
       const isShared = this.carriers.add(lane, counts, record, timestamp);
       if (isShared === undefined) return;
       if (isShared) newlyShared.push(record);
       // O-1: sightings after the (f + 1)-th can only lower the consensus timestamp.
       if (record.carrierCount <= f + 1) latest = timestamp;
+
       const waiting = this.waiting.size === 0 ? undefined : this.waiting.get(record);
       // Sight it if f + 1 lanes now override the sender check (S-2 (b)), or capacity now allows it (S-6).
       const isEligible = waiting !== undefined && (waiting.reason !== "sender" || record.carrierCount > f);
       if (isEligible && this.hasCapacityFor(record)) this.sightWaiting(record);
     });
+
     const { now, params } = this.context.state;
     this.neededHead = maxTime(this.neededHead, minTime(latest, now + params.clockAheadMax));
     if (newlyShared.length > 0) this.resetBackoff();

@@ -213,11 +213,16 @@ export class Lane {
   private dropFartherThan(seq: number): boolean {
     // Fast path for a replica that is far behind, where each new batch is higher than all queued ones.
     if (seq >= this.farthestWaiting) return false;
+
     let farthest: string | undefined;
     let highestSeq = 0;
     for (const [prevKey, { batch, key }] of this.unlinked) {
-      if (batch.seq > highestSeq && !this.needed.has(key)) [farthest, highestSeq] = [prevKey, batch.seq];
+      if (batch.seq > highestSeq && !this.needed.has(key)) {
+        farthest = prevKey;
+        highestSeq = batch.seq;
+      }
     }
+
     this.farthestWaiting = highestSeq;
     return farthest !== undefined && highestSeq > seq && this.takeSuccessor(farthest) !== undefined;
   }

@@ -145,20 +145,10 @@ export class OwnLane {
     now: Nanos,
     foreignHead: Nanos,
   ): { batch: LaneBatch; sighted: readonly ReadySighting[] } | undefined {
-    const until = this.verifiedUntil;
-    const included: ReadySighting[] = [];
-    for (const it of this.ready) {
-      if (included.length >= this.sightingsMax || (until !== undefined && it.timestamp > until)) break;
-      included.push(it);
-    }
-    const firstExcluded = this.ready[included.length];
-    let head = maxTime(maxTime(now, foreignHead), this.last);
-    if (until !== undefined) head = minTime(head, until);
-    // The head must stay below the sightings that did not fit in this batch.
-    if (firstExcluded !== undefined && firstExcluded.timestamp <= head) {
-      head = Nanos.of(firstExcluded.timestamp - 1n);
-    }
+    const included = this.nextSightings();
+    const head = this.nextHead(maxTime(now, foreignHead), this.ready[included.length]);
     if (head <= this.head) return undefined;
+
     this.ready.splice(0, included.length);
     const sightings = included.map((it) => ({ txid: it.record.txid, timestamp: it.timestamp }));
     const body = { epoch, lane: this.key, seq: Seq.of(this.seq + 1), prev: this.tip, head, sightings };
@@ -168,11 +158,37 @@ export class OwnLane {
       included.every((it) => it.timestamp > this.head && it.timestamp <= head),
       "S-1: timestamps must be above the previous head and at most the new head",
     );
+
     this.seq = body.seq;
     this.tip = digest;
     this.head = head;
     if (head > this.last) this.last = head;
     this.lastSentAt = now;
     return { batch, sighted: included };
+  }
+
+  /** The oldest ready sightings that fit in one batch and are not later than `verifiedUntil`. */
+  private nextSightings(): readonly ReadySighting[] {
+    const until = this.verifiedUntil;
+    const included: ReadySighting[] = [];
+    for (const sighting of this.ready) {
+      if (included.length >= this.sightingsMax) break;
+      if (until !== undefined && sighting.timestamp > until) break;
+      included.push(sighting);
+    }
+    return included;
+  }
+
+  /** The head of the next batch. `firstExcluded` is the oldest ready sighting that the batch leaves out. */
+  private nextHead(target: Nanos, firstExcluded: ReadySighting | undefined): Nanos {
+    const until = this.verifiedUntil;
+    let head = maxTime(target, this.last);
+    if (until !== undefined) head = minTime(head, until);
+
+    // The head must stay below the sightings that did not fit in this batch.
+    if (firstExcluded !== undefined && firstExcluded.timestamp <= head) {
+      return Nanos.of(firstExcluded.timestamp - 1n);
+    }
+    return head;
   }
 }

@@ -137,20 +137,24 @@ export class Mempool<Body> {
     const { txid, bytes } = transaction;
     const key = bytesToKey(txid);
     const known = this.entries.get(key);
+
     if (known !== undefined && isHeld(known)) {
       // N-61: a Byzantine validator may have sent the body to this node alone, to delay the others' timestamps.
       if (!this.orderedKeys.has(key)) this.gossip(known, this.ports.now());
       return { status: "received", txid };
     }
     if (known !== undefined && !admitsCopy(known, submission.client)) return BUSY;
+
     const denial = known === undefined ? this.ports.budgets.check(transaction.body) : undefined;
     if (denial !== undefined) return denial;
+
     const sender = this.ports.accepts(transaction.sender) ? bytesToKey(transaction.sender) : undefined;
     const isVerifying = known?.isVerifying === true;
     const queue = isVerifying
       ? undefined
       : this.queue.forClient(submission.client, sender, bytes, submission.since);
     if (queue === undefined && !isVerifying) return BUSY;
+
     const arrival = new Arrival(known ?? this.createEntry(key, transaction), undefined);
     arrival.submission = submission;
     arrival.index = submission.results.length;
@@ -344,26 +348,32 @@ export class Mempool<Body> {
     let available = this.submissions.size === 0 ? 0 : this.inFlight.available(now);
     let hasUnknown = true;
     let hasLight = true;
+
     while (this.canVerify) {
       // Unknown senders go first, or a queue that is never empty would starve them.
       const unknown: Arrival<Body> | undefined = hasUnknown ? this.queue.takeUnknown(now) : undefined;
       hasUnknown = unknown !== undefined;
+
       const isReserveTurn: boolean = hasLight && !hasUnknown && available <= 0;
       const light: Arrival<Body> | undefined = isReserveTurn ? this.takeLight(now) : undefined;
       if (isReserveTurn) hasLight = light !== undefined;
+
       const arrival = unknown ?? light ?? this.queue.take(available > 0);
       if (arrival === undefined) break;
+
       const { entry } = arrival;
-      for (let it = entry.arrival; it !== undefined; it = it.earlier) it.queue?.remove(it);
+      for (let copy = entry.arrival; copy !== undefined; copy = copy.earlier) copy.queue?.remove(copy);
       if (arrival.sender !== undefined) {
         this.inFlight.add(entry, now);
         available--;
       }
+
       entry.isVerifying = true;
       this.verifying++;
       this.verifyingBytes += entry.bytes;
       entries.push(entry);
     }
+
     return entries;
   }
 
@@ -397,36 +407,43 @@ export class Mempool<Body> {
     const onTime: CheckedBody[] = [];
     const overdue: CheckedBody[] = [];
     this.groups.delete(group);
+
     const denials = entries.map((entry, index) => {
       const { metadata } = must(results[index], "a verification result for each transaction");
       const denial = metadata && this.chargeArrival(entry);
       const transaction = denial === undefined ? metadata : undefined;
       if (transaction !== undefined) this.hold(entry, transaction.txid);
-      (entry.isOverdue ? overdue : onTime).push({ ref: firstRef + index, transaction });
+
+      const bodies = entry.isOverdue ? overdue : onTime;
+      bodies.push({ ref: firstRef + index, transaction });
       return denial;
     });
+
     if (onTime.length > 0) ports.step({ kind: "checked", bodies: onTime });
+
     const lateAt = ports.now();
     if (overdue.length > 0) {
       // S-1: transactions that lost their timestamp get a new one now that they are verified.
       const refs = overdue.map(({ ref }) => ref);
-      this.timestamp(
-        entries.filter((it) => it.isOverdue),
-        refs,
-      );
+      const overdueEntries = entries.filter((it) => it.isOverdue);
+      this.timestamp(overdueEntries, refs);
       ports.step({ kind: "checked", bodies: overdue });
     }
+
     entries.forEach((entry, index) => {
       const result = must(results[index], "a verification result for each transaction");
       const denial = denials[index];
-      if (result.metadata === undefined) this.reject(entry, result.code);
-      else if (denial !== undefined) this.setResults(entry, denial);
-      else {
+      if (result.metadata === undefined) {
+        this.reject(entry, result.code);
+      } else if (denial !== undefined) {
+        this.setResults(entry, denial);
+      } else {
         this.store(entry);
         this.accept(entry, result.metadata.validUntil, entry.isOverdue ? lateAt : group.at);
       }
       this.finish(entry);
     });
+
     this.bundler.flush();
     this.run();
   }

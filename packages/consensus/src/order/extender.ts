@@ -178,9 +178,11 @@ export class Extender {
     const records = departures.map(({ entry }) => entry.record);
     const horizon = asNanos(chosen.horizon);
     const { timestamped, stillDue } = this.leftover(ranked, chosen, departures);
+
     const live = this.liveCounts(from, step);
     const liveBefore = lanes.map(({ lane }) => live[lane.id] ?? 0);
     this.depart(from, horizon, step, departures, live);
+
     const last = transactions.at(-1)?.time;
     return {
       height: advance.height,

@@ -142,26 +142,31 @@ export class OrderEngine {
     assert(isPoint(parent), "the point must come from an order engine");
     if (!this.isOpen(parent)) return reject("PARENT_GONE", { height: parent.height });
     assert(advance.height === parent.height + 1, "a cut's height must be its parent's height plus one");
+
     const { recoveryHorizon } = advance;
     const isRecovery = recoveryHorizon !== undefined;
     // K-2: an ordinary cut can have the same tips as a recovery cut.
     const known = isRecovery ? undefined : findChild(parent, advance);
     if (known !== undefined) return known;
+
     // C-2: the horizon must advance, unless the cut lets slower lanes catch up.
     const reached = recoveryHorizon ?? horizonOf(advance.lanes, advance.f, this.rules);
-    const moves = this.rules.catchesUp && advance.lanes.some(({ batches }) => batches.length > 0);
-    if (reached <= parent.horizon && !moves && !isRecovery) {
+    const isCatchingUp = this.rules.catchesUp && advance.lanes.some(({ batches }) => batches.length > 0);
+    if (reached <= parent.horizon && !isCatchingUp && !isRecovery) {
       return reject("HORIZON_NOT_LATER", { got: reached, parent: parent.horizon });
     }
     const tipsHorizon = reached > parent.horizon ? reached : parent.horizon;
+
     this.cursor.moveTo(parent);
     const lanes = this.lanesOf(parent, advance.lanes);
     const step = this.stepOf(parent, lanes, advance.lanes);
-    const result = this.extender.extend(parent, advance, tipsHorizon, step, lanes, this.cursor.enter(step));
+    const entered = this.cursor.enter(step);
+    const result = this.extender.extend(parent, advance, tipsHorizon, step, lanes, entered);
     if ("missing" in result) {
       this.cursor.abandon(step);
       return result;
     }
+
     const point = createPoint(result, { parent, parentDigest: advance.parentDigest, step });
     this.cursor.arrive(point);
     return point;

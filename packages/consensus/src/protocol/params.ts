@@ -137,6 +137,7 @@ export function checkParams(params: Params): void {
     `S-4: batchSightingsMax must be at most ${BATCH_SIGHTINGS_FORMAT_MAX}`,
   );
   assert(params.window >= 1, "P-2: window must be at least 1");
+
   assert(
     params.viewTimeout >= 4n * params.inclusionDelay,
     "P-5: viewTimeout must be at least 4 × inclusionDelay",
@@ -150,6 +151,7 @@ export function checkParams(params: Params): void {
     params.inclusionDelayMax >= params.inclusionDelay,
     "V-2: inclusionDelayMax must be at least inclusionDelay",
   );
+
   assert(
     params.blockBytesMax >= params.transactionBytesMax,
     "C-2: blockBytesMax must be at least transactionBytesMax",
@@ -162,11 +164,13 @@ export function checkParams(params: Params): void {
   );
   assert(params.laneAheadBatches >= 4, "V-3: laneAheadBatches must be at least 4");
   assert(params.batchSightingsMax <= params.liveMax, "S-6: batchSightingsMax must be at most liveMax");
+
   assert(
     params.ttl > params.verifyTimeout + params.inclusionDelayMax,
     "O-2: ttl must exceed verifyTimeout + inclusionDelayMax",
   );
   assert(params.minValidity < params.ttl, "S-2: minValidity must be less than ttl");
+
   assert(params.retainedHeights >= 2 * params.window, "Y-1: retainedHeights must be at least 2 × window");
   assert(
     params.retainedHeights >= params.snapshotEvery,

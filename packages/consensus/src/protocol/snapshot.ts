@@ -68,6 +68,19 @@ export interface FinalSnapshot extends Snapshot {
   readonly finality: FinalityCertificate;
 }
 
+function packSightings(sightings: readonly Sighting[]): readonly PackedChunk[] {
+  const entries = sightings.map(({ txid, timestamp }) => ({ txid, at: timestamp }));
+  const chunks: PackedChunk[] = [];
+  for (let at = 0; at < entries.length; at += CHUNK_ENTRIES_MAX) {
+    chunks.push(PackedChunk.of(entries.slice(at, at + CHUNK_ENTRIES_MAX)));
+  }
+  return chunks;
+}
+
+function unpackSightings(chunk: PackedChunk): readonly Sighting[] {
+  return chunk.entries().map(({ txid, at }) => ({ txid, timestamp: at }));
+}
+
 /** Builds snapshots. Each chunk of remembered transactions is hashed once and reused in later snapshots. */
 export class SnapshotMaker {
   private readonly chain: Chain;
@@ -87,17 +100,15 @@ export class SnapshotMaker {
   make(data: SnapshotData): Snapshot {
     const { order, validators, epochEnd, settings, joiners, past } = data;
     const { epoch, height, digest, blockHash, horizon, lastTime } = order;
+
     const chunks: PackedChunk[] = [];
     const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
-      const entries = live.map(({ txid, timestamp }) => ({ txid, at: timestamp }));
-      const laneChunks: PackedChunk[] = [];
-      for (let at = 0; at < entries.length; at += CHUNK_ENTRIES_MAX) {
-        laneChunks.push(PackedChunk.of(entries.slice(at, at + CHUNK_ENTRIES_MAX)));
-      }
+      const laneChunks = packSightings(live);
       chunks.push(...laneChunks);
       return { key, tip, head, dead, chunks: laneChunks.map((it) => it.digest(this.chain)) };
     });
     const remembered = order.remembered.map((it) => it.digest(this.chain));
+
     const header = { epoch, height, digest, blockHash, horizon, lastTime };
     const manifest: Manifest = {
       ...header,
@@ -129,30 +140,18 @@ export function snapshotOf(chain: Chain, manifest: Manifest, chunks: readonly Pa
 }
 
 function dataOf(manifest: Manifest, chunks: readonly PackedChunk[]): SnapshotData {
-  const {
-    epoch,
-    height,
-    digest,
-    blockHash,
-    horizon,
-    lastTime,
-    validators,
-    epochEnd,
-    settings,
-    joiners,
-    past,
-  } = manifest;
+  const { epoch, height, digest, blockHash, horizon, lastTime } = manifest;
+  const { validators, epochEnd, settings, joiners, past } = manifest;
+
+  // The chunks are in manifest order: those of each lane, and then the remembered transactions.
   let next = 0;
   const take = (): PackedChunk => must(chunks[next++], "chunk");
   const lanes = manifest.lanes.map(({ key, tip, head, dead, chunks: digests }) => {
-    const live = digests.flatMap(() =>
-      take()
-        .entries()
-        .map(({ txid, at }) => ({ txid, timestamp: at })),
-    );
+    const live = digests.flatMap(() => unpackSightings(take()));
     return { key, tip, head, dead, live };
   });
   const remembered = manifest.remembered.map(take);
+
   const order = { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
   return { order, validators, epochEnd, settings, joiners, past };
 }

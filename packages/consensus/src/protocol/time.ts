@@ -7,5 +7,6 @@ export function maxTime<T extends bigint>(a: T, b: T): T {
 }
 
 export function compareTimes(a: bigint, b: bigint): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }

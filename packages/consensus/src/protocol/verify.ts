@@ -272,22 +272,26 @@ class SignatureCollector {
     const { signers, recovery, height, validatorsSince } = certificate;
     // M-2: signatures alone cannot reveal a withheld change, because the unchanged keys can be a quorum of both sets.
     if (validatorsSince > committee.epoch) return reject("SET_CHANGE_MISSING", { validatorsSince });
+
     const digest = finalVoteDigest(this.chain, certificate);
     if (recovery === undefined) return this.signersOf(committee, signers, digest);
+
     const endsEpoch = certificate.nextValidatorsHash !== undefined;
     if (!endsEpoch || certificate.view !== undefined || recovery.keys.length !== signers.length) {
       return reject("CERTIFICATE_MISMATCH", { height });
     }
+
     const isPinned = this.chain.forks?.some((it) => equalBytes(it, digest)) === true;
     if (signers.length < committee.quorum && !isPinned) {
       return reject("SHORT_QUORUM", { got: signers.length });
     }
+
     const vote = recoveryVoteDigest(this.chain, "precommit", recovery.round, certificate);
     for (const [i, { validator, signature }] of signers.entries()) {
-      if (validator <= (signers[i - 1]?.validator ?? -1)) {
-        return reject("SIGNERS_NOT_ASCENDING", { validator });
-      }
+      const previous = signers[i - 1]?.validator ?? -1;
+      if (validator <= previous) return reject("SIGNERS_NOT_ASCENDING", { validator });
       if (!committee.isIndex(validator)) return reject("UNKNOWN_VALIDATOR", { index: validator });
+
       const { key, endorsement } = must(recovery.keys[i], "a key for each signer");
       this.signed(committee.keyOf(validator), endorsementDigest(this.chain, key), endorsement);
       this.signed(key, vote, signature);

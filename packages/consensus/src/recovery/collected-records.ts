@@ -76,29 +76,28 @@ export class CollectedRecords {
 
   /** The committed heights of an epoch above the height `after`. */
   decisions(epoch: Epoch, after: number): ReadonlyMap<number, Decision> {
-    const valid = this.certificates.filter((it) => {
-      const signed = signedPartOf(it);
+    const valid = this.certificates.filter((certificate) => {
+      const signed = signedPartOf(certificate);
       if (signed.epoch !== epoch || signed.height <= after) return false;
-      if (it.kind === "committed") return this.isValid(it.certificate);
+      if (certificate.kind === "committed") return this.isValid(certificate.certificate);
+
       // A manifest is no evidence of a lost block, so it counts only together with its cut.
-      return (
-        (it.finality.recovery === undefined || this.cut(signed.digest) !== undefined) && this.isValid(it)
-      );
+      const isManifest = certificate.finality.recovery !== undefined;
+      if (isManifest && this.cut(signed.digest) === undefined) return false;
+      return this.isValid(certificate);
     });
+
     // An earlier recovery may have given up certified blocks. Its manifest replaces their certificates.
     const manifest = valid.find((it) => this.cut(signedPartOf(it).digest)?.recovery !== undefined);
     const recoveryCut = manifest && this.cut(signedPartOf(manifest).digest);
     const decisions = new Map<number, Decision>();
     for (const certificate of valid) {
       const { height, digest } = signedPartOf(certificate);
-      if (
-        recoveryCut === undefined ||
-        certificate === manifest ||
-        !isOmittedBy(recoveryCut, height, digest)
-      ) {
-        decisions.set(height, { digest, certificate });
-      }
+      const isGivenUp =
+        recoveryCut !== undefined && certificate !== manifest && isOmittedBy(recoveryCut, height, digest);
+      if (!isGivenUp) decisions.set(height, { digest, certificate });
     }
+
     this.addAncestors(decisions, after);
     return decisions;
   }

@@ -77,6 +77,7 @@ export class OfflineReplica {
     const messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
     this.collected = new CollectedRecords(config.chain, messages, start.records);
     this.replica = new Incarnation(config, host.rules ?? RULES, { ...start, records: [] }, 0);
+
     const { state } = this.replica;
     const recovered = {
       records: [],
@@ -85,9 +86,11 @@ export class OfflineReplica {
       observeOnly: true,
     };
     this.perform(this.replica.step({ kind: "start", now: state.now, recovered }));
+
     let target = targetOf(this.committee);
     while (this.deliverEpoch(target)) target = targetOf(this.committee);
     this.committedHeight = this.height;
+
     // An epoch's last block is never final before it is committed, and no recovery block could follow it.
     const isOpen = this.next.height < state.epochEnd && !state.halted;
     const certificates = isOpen ? this.collected.prepared(this.committee.epoch, this.next) : [];

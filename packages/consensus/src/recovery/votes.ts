@@ -71,22 +71,31 @@ export function castRecoveryVotes(
   { round, quorum, votes }: RecoveryRound,
 ): { readonly voter: RecoveryVoter; readonly phases: readonly RecoveryPhase[] } {
   if (round < voter.round) return { voter, phases: [] };
+
   const certifiedRounds = (all: readonly RecoveryVote[]) =>
     recoveryQuorums(all, "prevote", quorum).flatMap((it) => (it.manifest === manifest ? it.round : []));
   const { lock } = voter;
+
+  // One prevote per round. Only a quorum of prevotes from a later round overrides a lock on another manifest.
   const isUnlocked =
     lock === undefined ||
     lock.manifest === manifest ||
     certifiedRounds(votes).some((it) => it > lock.round && it <= round);
   const earlier = voter.round === round ? voter.prevote : undefined;
   const prevotes = earlier === undefined ? isUnlocked : earlier === manifest;
+
+  // One precommit per round. It needs a quorum of prevotes, which may include the operator's own.
   const own = prevotes ? [{ phase: "prevote" as const, round, manifest, validator }] : [];
-  const precommits =
-    certifiedRounds([...votes, ...own]).includes(round) &&
-    (lock?.round !== round || lock.manifest === manifest);
+  const isCertified = certifiedRounds([...votes, ...own]).includes(round);
+  const hasPrecommittedOther = lock?.round === round && lock.manifest !== manifest;
+  const precommits = isCertified && !hasPrecommittedOther;
   if (!prevotes && !precommits) return { voter, phases: [] };
+
+  const phases: RecoveryPhase[] = [];
+  if (prevotes) phases.push("prevote");
+  if (precommits) phases.push("precommit");
   return {
     voter: { round, prevote: prevotes ? manifest : earlier, lock: precommits ? { round, manifest } : lock },
-    phases: [...(prevotes ? ["prevote" as const] : []), ...(precommits ? ["precommit" as const] : [])],
+    phases,
   };
 }

@@ -446,12 +446,15 @@ export class Incarnation implements StateMachine<Input, Effect> {
       this.pacemaker.resetTimeout();
       this.inclusion.resetDelay();
     }
+
     this.delivery.epochStarted();
     this.clocks.keepOnly(this.state.committee.keys);
     this.reviewClock();
+
     this.instances.clear();
     this.open.clear();
     this.open.engine.startEpoch(params, rules.order);
+
     this.views.reset();
     this.proposer.enterView();
     this.inclusion.enterView();
@@ -461,6 +464,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.pacemaker.viewEntered();
     this.voting.forgetPersisted();
     this.resend.reset();
+
     this.recovery.apply();
     this.delivery.deliverReady();
   }

@@ -81,15 +81,18 @@ export class ReplicaState {
     this.settings = genesis.settings ?? DEFAULT_SETTINGS;
     this.params = epochParams(config, rules, this.settings, genesis.validators.length);
     this.rules = rulesAt(rules, this.settings.version);
+
     this.chain = config.chain;
     this.signer = config.signer;
     this.table = new TransactionTable(hashSeed, params.txidHashBits);
     this.now = genesis.time;
+
     const { publicKey } = config.signer;
     assert(isValidatorKey(publicKey), "a replica's key must be 32 bytes");
     this.ownKey = publicKey;
     this.members = new Committee(Epoch.of(0), genesis.validators, this.rules.election);
     this.selfIndex = this.members.indexOf(config.signer.publicKey);
+
     this.epochEnd = Height.of(this.params.epochHeights);
     this.delivered = {
       height: Height.of(0),

@@ -76,17 +76,20 @@ export class Archive {
     records: readonly TransactionRecord[],
   ): void {
     const { state, lanes } = this.context;
+
     const batches = new Map<string, LaneBatch>();
     state.rosterAt(open.cut.height).forEach((key, i) => {
       const from = open.from[i];
       const tip = open.cut.tips[i];
       if (from === undefined || tip === undefined) return;
+
       for (const held of lanes.get(key)?.path(from, tip) ?? []) {
         batches.set(held.key, held.batch);
         this.batchByKey.set(held.key, held.batch);
         for (const record of held.records) record.isCovered = true;
       }
     });
+
     const { cut, digest, bytes } = open;
     const { epoch } = state.committee;
     for (const record of records) record.refCount++;

@@ -14,6 +14,10 @@ import { compareTimes } from "../protocol/time.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 import type { Checkpoint, JournalPoint, WalEntry } from "../wal/records.ts";
 
+function newestFirst(a: LaneEnd, b: LaneEnd): number {
+  return compareTimes(b.head, a.head) || compareBytes(a.key, b.key);
+}
+
 /** The order state of a snapshot height that is delivered but not yet executed. */
 interface Draft {
   readonly order: OrderState;
@@ -114,7 +118,8 @@ export class Checkpoints {
     const laneEnds = [...lanes.all]
       .filter((lane) => (lane.settled.seq > 0 || lane.dead) && !running.has(bytesToKey(lane.key)))
       .map(({ key, settled: { seq, digest, head }, dead }) => ({ key, tip: { seq, digest }, head, dead }))
-      .sort((a, b) => (a.head === b.head ? compareBytes(a.key, b.key) : a.head < b.head ? 1 : -1));
+      .sort(newestFirst);
+
     for (const { key } of laneEnds.slice(PAST_LANES_MAX)) lanes.forget(key);
     return laneEnds.slice(0, PAST_LANES_MAX).sort((a, b) => compareBytes(a.key, b.key));
   }

@@ -79,9 +79,15 @@ function attemptsMax({ target, peers, isFinalData }: PendingRequest): number {
   return target.kind === "offered" ? OFFERED_ATTEMPTS_MAX * peers.length : Number.POSITIVE_INFINITY;
 }
 
+/** The validator whose offer or sighting prompted the request, if any. */
+function sourceOf(target: RequestTarget): ValidatorKey | undefined {
+  if (target.kind === "offered") return target.by;
+  return target.kind === "body" ? target.lane : undefined;
+}
+
 /** Requests are limited per kind, and per validator for data that it may have invented to cause a flood. */
 function budgetOf(target: RequestTarget): { readonly name: string; readonly max: number } {
-  const source = target.kind === "offered" ? target.by : target.kind === "body" ? target.lane : undefined;
+  const source = sourceOf(target);
   if (source === undefined) return { name: target.kind, max: PENDING_MAX };
   return { name: `${target.kind} ${bytesToKey(source)}`, max: PENDING_PER_VALIDATOR_MAX };
 }
@@ -310,16 +316,19 @@ export class Requests {
     const known = this.pending.get(key);
     const peers = this.othersIn(from);
     const sendAt = delay === 0n ? now : roundUpSendTime(now + delay);
+
     if (known !== undefined) {
       if (peers.length > 0) known.peers = peers;
       known.isFinalData ||= isFinalData;
       if (sendAt < known.sendAt && known.attempts === 0) this.schedule(known, sendAt);
       return;
     }
+
     const budget = budgetOf(target);
     const count = this.counts.get(budget.name) ?? 0;
     if (count >= budget.max) return;
     this.counts.set(budget.name, count + 1);
+
     const unsent = { tried: [], attempts: 0, rounds: 0, sentAt: undefined };
     const request = { target, peers, isFinalData, sendAt, ...unsent };
     this.pending.set(key, request);
@@ -377,33 +386,52 @@ export class Requests {
   tick(): void {
     const { now } = this.context.state;
     if (this.earliest === undefined || now < this.earliest) return;
+
     const batches: Groups<BatchId> = new Map();
     const bodies: Groups<Txid> = new Map();
     this.syncPeers.tick();
-    for (const [key, it] of this.pending) {
-      if (it.sendAt > now) continue;
-      // A body that no peer serves is probably junk. It is requested again if a cut needs it.
-      if (this.isDone(it.target) || it.attempts >= attemptsMax(it) || this.exceedsDeclinedLimit(it)) {
-        this.chargeLanes(it);
+    for (const [key, request] of this.pending) {
+      if (request.sendAt > now) continue;
+
+      if (this.isFinished(request)) {
+        this.chargeLanes(request);
         this.close(key);
         continue;
       }
-      if (it.target.kind === "gap" && !this.mayFill(it.target.lane)) {
-        it.sendAt = roundUpSendTime(now + RETRY_TIMEOUT);
+
+      if (request.target.kind === "gap" && !this.mayFill(request.target.lane)) {
+        request.sendAt = roundUpSendTime(now + RETRY_TIMEOUT);
         continue;
       }
-      if (this.postponeForLag(it)) continue;
-      const peers = this.nextPeers(it);
+      if (this.postponeForLag(request)) continue;
+
+      const peers = this.nextPeers(request);
       if (peers.length === 0) {
         this.close(key);
         continue;
       }
-      it.sendAt = roundUpSendTime(now + timeoutOf(it));
-      it.sentAt = now;
-      for (const to of peers) this.send(it.target, to, batches, bodies);
+
+      request.sendAt = roundUpSendTime(now + timeoutOf(request));
+      request.sentAt = now;
+      for (const to of peers) this.send(request.target, to, batches, bodies);
     }
+
     this.earliest = undefined;
     for (const request of this.pending.values()) this.schedule(request, request.sendAt);
+
+    this.sendGrouped(batches, bodies);
+  }
+
+  /** Whether the request is no longer needed, or has reached a limit. */
+  private isFinished(request: PendingRequest): boolean {
+    if (this.isDone(request.target)) return true;
+
+    // A body that no peer serves is probably junk. It is requested again if a cut needs it.
+    return request.attempts >= attemptsMax(request) || this.exceedsDeclinedLimit(request);
+  }
+
+  /** Sends each peer's requests for batches and bodies in as few messages as possible. */
+  private sendGrouped(batches: Groups<BatchId>, bodies: Groups<Txid>): void {
     const { out } = this.context.state;
     for (const { to, items: ids } of batches.values()) {
       const wanted = ids.map((id) => ({ above: this.heldUpTo(id), id }));
@@ -411,6 +439,7 @@ export class Requests {
         out.send(to, { kind: "getBatches", batches: part });
       }
     }
+
     for (const { to, items: txids } of bodies.values()) {
       for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
     }

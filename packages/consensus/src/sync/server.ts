@@ -103,23 +103,25 @@ export class SyncServer {
     const snapshot = this.context.checkpoints.newest;
     if (snapshot === undefined || snapshot.manifest.height <= request.height || state.isSelf(from)) return;
     if (request.epoch > snapshot.manifest.epoch || !this.quota.allows(from, state.now)) return;
+
     if (this.snapshotSentAt.size >= PEERS_MAX) this.snapshotSentAt.clear();
     const sentAt = this.snapshotSentAt.get(bytesToKey(from));
-    if (sentAt !== undefined && state.now < sentAt + state.params.resendInterval) return;
+    const wasSentRecently = sentAt !== undefined && state.now < sentAt + state.params.resendInterval;
+    if (wasSentRecently) return;
+
     const known = this.context.epochs.changesSince(request.epoch);
     if (known === undefined) return;
     this.snapshotSentAt.set(bytesToKey(from), state.now);
+
     const { manifest, finality } = snapshot;
     const changes = known.filter((it) => it.finality.height < manifest.height);
     if (changes.length > SET_CHANGES_PER_MESSAGE) {
       const page = changes.slice(0, SET_CHANGES_PER_MESSAGE);
-      this.send(
-        from,
-        { kind: "setChanges", knownEpoch: request.epoch, changes: page },
-        MESSAGE_BYTES * page.length,
-      );
+      const pageBytes = MESSAGE_BYTES * page.length;
+      this.send(from, { kind: "setChanges", knownEpoch: request.epoch, changes: page }, pageBytes);
       return;
     }
+
     this.context.checkpoints.fetch(manifest.height);
     const bytes = DIGEST_BYTES * manifest.remembered.length + MESSAGE_BYTES * (2 + changes.length);
     this.send(from, { kind: "snapshot", knownEpoch: request.epoch, changes, finality, manifest }, bytes);

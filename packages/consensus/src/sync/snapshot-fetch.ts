@@ -92,6 +92,7 @@ export class SnapshotFetch {
     const { state } = this;
     // The stall timer starts with the first input.
     if (this.progressAt === 0n || state.delivered.height > this.height) this.progressed();
+
     if (this.download !== undefined) {
       this.requestChunks(this.download);
       return;
@@ -100,11 +101,18 @@ export class SnapshotFetch {
       this.awaitOffers(this.offers);
       return;
     }
+
     if (!this.isBehind || state.now < this.nextRequestAt) return;
+    this.requestSnapshot();
+  }
+
+  private requestSnapshot(): void {
+    const { state } = this;
     if (this.requestsLeft === 0) this.beginRound();
     this.requestsLeft--;
     this.hasDistantClaim = false;
     this.requestedAt = state.now;
+
     const epoch = this.pages.nextRequest();
     // A pass requests each page only once, so that request must reach a correct peer.
     const count = this.pages.knownEpoch > state.committee.epoch ? state.committee.f + 1 : 1;
@@ -213,16 +221,18 @@ export class SnapshotFetch {
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
     const { state } = this;
     const { height } = message.manifest;
-    if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height) {
-      return;
-    }
+    const isAwaitingOffers = this.requestedAt !== undefined && this.download === undefined;
+    if (!isAwaitingOffers || height <= state.delivered.height) return;
+
     const earlier = this.pages.before(message.knownEpoch);
     if (earlier === undefined) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
+
     const changes = [...earlier, ...message.changes];
     // If the changes fill a page, a newer snapshot can only be requested from its end.
     this.pages.add(message.knownEpoch, message.changes);
+
     const offer = { from, message, changes };
     const isFirst = this.offers === undefined;
     const offers: Offers = this.offers ?? { since: state.now, peers: new Map(), newest: offer };
@@ -233,9 +243,11 @@ export class SnapshotFetch {
       if (this.isObsolete(offers) && !this.pages.exceed(changes)) offers.since = state.now;
       offers.newest = offer;
     }
+
     // The newest offer of f + 1 validators is at least as new as that of a correct one.
     const { keys, f } = state.committee;
-    if (keys.filter((key) => offers.peers.has(bytesToKey(key))).length > f) this.startDownload(offers);
+    const offerCount = keys.filter((key) => offers.peers.has(bytesToKey(key))).length;
+    if (offerCount > f) this.startDownload(offers);
     else if (isFirst && !this.isObsolete(offers)) this.requestOffers(offers);
   }
 

@@ -131,12 +131,12 @@ export class Journal {
     const dead = new Set(lanes.filter((it) => it.dead).map(({ key }) => bytesToKey(key)));
     const newest = this.newestOwn(context);
     const views = this.highestViews(epoch);
+
     const isNeeded = (record: JournalEntry): boolean => {
       switch (record.kind) {
         case "batch":
-          return (
-            record.batch === newest || record.batch.seq > (tips.get(bytesToKey(record.batch.lane)) ?? -1)
-          );
+          if (record.batch === newest) return true;
+          return record.batch.seq > (tips.get(bytesToKey(record.batch.lane)) ?? -1);
         case "evidence":
           // S-5: evidence is resent until the validator's suspension has taken effect.
           return !dead.has(bytesToKey(record.evidence.first.lane));
@@ -154,6 +154,7 @@ export class Journal {
         }
       }
     };
+
     this.records = this.records.filter(isNeeded);
     this.compactedSize = this.records.length;
     return [...this.records];

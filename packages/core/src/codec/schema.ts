@@ -64,9 +64,16 @@ export function bounded<T>(schema: Schema<T>): Schema<T> {
 
 export function integerBytes(value: number): number {
   if (value >= 0) {
-    return value < 0x80 ? 1 : value < 0x100 ? 2 : value < 0x1_0000 ? 3 : value <= 0xffff_ffff ? 5 : 9;
+    if (value < 0x80) return 1;
+    if (value < 0x100) return 2;
+    if (value < 0x1_0000) return 3;
+    return value <= 0xffff_ffff ? 5 : 9;
   }
-  return value >= -0x20 ? 1 : value >= -0x80 ? 2 : value >= -0x8000 ? 3 : value >= -0x8000_0000 ? 5 : 9;
+
+  if (value >= -0x20) return 1;
+  if (value >= -0x80) return 2;
+  if (value >= -0x8000) return 3;
+  return value >= -0x8000_0000 ? 5 : 9;
 }
 
 /** A safe integer within inclusive bounds. */

@@ -39,12 +39,22 @@ export interface Plot {
   readonly isNarrow?: boolean;
 }
 
-const [WIDE, NARROW] = [900, 460] as const;
+const WIDE = 900;
+const NARROW = 460;
 /** The margins surround the grid. The legend is below `HEIGHT`. */
-const [HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [310, 76, 36, 36, 46] as const;
-const [LEGEND_ROW, LEGEND_KEY, LEGEND_GAP] = [18, 34, 14] as const;
+const HEIGHT = 310;
+const LEFT = 76;
+const RIGHT = 36;
+const TOP = 36;
+const BOTTOM = 46;
+
+const LEGEND_ROW = 18;
+const LEGEND_KEY = 34;
+const LEGEND_GAP = 14;
+
 /** The distance between the series on a discrete axis with several ticks, and with a single one. */
-const [SERIES_GAP, SERIES_GAP_SINGLE] = [5, 40] as const;
+const SERIES_GAP = 5;
+const SERIES_GAP_SINGLE = 40;
 /** An estimate, because the viewer chooses the font. */
 const CHARACTER_WIDTH = 7;
 /** Readers with colour blindness can distinguish these colours (Okabe and Ito). */
@@ -94,8 +104,14 @@ function ticksOf({ isLog, ticks }: Axis, values: readonly number[]): readonly nu
   return Array.from({ length: Math.ceil(max / step) + 1 }, (_, at) => at * step);
 }
 
+interface Scale {
+  readonly ticks: readonly number[];
+  /** The coordinate of a value, moved by `shift`. */
+  at(value: number, shift?: number): string;
+}
+
 /** Maps the values of an axis to the coordinates between `from` and `to`. */
-function scaleOf(axis: Axis, values: readonly number[], from: number, to: number) {
+function scaleOf(axis: Axis, values: readonly number[], from: number, to: number): Scale {
   const ticks = ticksOf(axis, values);
   const transform = axis.isLog === true ? Math.log10 : (value: number) => value;
   const low = transform(Math.min(...ticks));
@@ -119,7 +135,10 @@ function legendPositions(names: readonly string[], width: number): readonly Poin
   let y = HEIGHT + LEGEND_ROW / 2;
   return names.map((name) => {
     const length = LEGEND_KEY + CHARACTER_WIDTH * name.length;
-    if (x > LEFT && x + length > width) [x, y] = [LEFT, y + LEGEND_ROW];
+    if (x > LEFT && x + length > width) {
+      x = LEFT;
+      y += LEGEND_ROW;
+    }
     const position = { x, y };
     x += length + LEGEND_GAP;
     return position;
@@ -131,66 +150,85 @@ function svgStart(width: number, height: number, escapedTitle: string): string {
 <rect width="${width}" height="${height}" fill="#fff"/>`;
 }
 
+interface StyledSeries extends Omit<Series, "colour"> {
+  readonly colour: string | undefined;
+  readonly marker: string | undefined;
+}
+
+/** The series with their colours and markers, without the points that the axes cannot show. */
+function visibleSeries(plot: Plot): readonly StyledSeries[] {
+  const styled = plot.series.map((series, at) => ({
+    ...series,
+    colour: COLOURS[(series.colour ?? at) % COLOURS.length],
+    marker: MARKERS[(series.colour ?? at) % MARKERS.length],
+    points: series.points.filter((point) => fits(plot.x, point.x) && fits(plot.y, point.y)),
+  }));
+  return styled.filter((it) => it.points.length > 0);
+}
+
+function drawGrid(x: Scale, y: Scale, right: number, bottom: number): readonly string[] {
+  const vertical = x.ticks.map(
+    (tick) =>
+      `<path d="M${x.at(tick)} ${TOP}V${bottom}" stroke="#eee"/><text x="${x.at(tick)}" y="${bottom + 17}" text-anchor="middle">${formatNumber(tick)}</text>`,
+  );
+  const horizontal = y.ticks.map(
+    (tick) =>
+      `<path d="M${LEFT} ${y.at(tick)}H${right}" stroke="#ddd"/><text x="${LEFT - 8}" y="${y.at(tick)}" dy="4" text-anchor="end">${formatNumber(tick)}</text>`,
+  );
+  return [...vertical, ...horizontal];
+}
+
+/** Draws the line of a series, its markers and error bars, and its entry in the legend at `key`. */
+function drawSeries(series: StyledSeries, xOf: (point: Point) => string, y: Scale, key: Point): string {
+  const { name, points, colour, marker, isDashed } = series;
+  const dashes = isDashed === true ? ' stroke-dasharray="6 4"' : "";
+
+  const markers = (points.length > MARKERS_MAX ? [] : points).map((point) => {
+    const [low, high] = point.interval?.map((end) => y.at(end)) ?? [];
+    const bar = low === high ? "" : `<path d="M${xOf(point)} ${low}h-3h6h-3V${high}h-3h6" stroke-width="1"/>`;
+    return `${bar}<path d="M${xOf(point)} ${y.at(point.y)}${marker}"><title>${escapeHtml(name)}: ${formatNumber(point.y)} at ${formatNumber(point.x)}</title></path>`;
+  });
+
+  return `<g fill="none" stroke="${colour}" stroke-width="1.5" stroke-linejoin="round">
+<polyline${dashes} points="${points.map((it) => `${xOf(it)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
+<path d="M${key.x} ${key.y}h28"${dashes}/><path d="M${key.x + 14} ${key.y}${marker}"/></g>
+<text x="${key.x + LEGEND_KEY}" y="${key.y + 4}">${escapeHtml(name)}</text>`;
+}
+
 /** An SVG image, which can be part of a page or a file of its own. It is an empty string without points. */
 export function linePlot(plot: Plot): string {
-  const series = plot.series
-    .map((it, at) => ({
-      ...it,
-      colour: COLOURS[(it.colour ?? at) % COLOURS.length],
-      marker: MARKERS[(it.colour ?? at) % MARKERS.length],
-      points: it.points.filter((point) => fits(plot.x, point.x) && fits(plot.y, point.y)),
-    }))
-    .filter((it) => it.points.length > 0);
+  const series = visibleSeries(plot);
   if (series.length === 0) return "";
-  const allY = series.flatMap(({ points }) => points.flatMap((it) => [it.y, ...(it.interval ?? [])]));
+
   const width = plot.isNarrow === true ? NARROW : WIDE;
   const right = width - RIGHT;
   const bottom = HEIGHT - BOTTOM;
+
   // Includes points without a value, so that plots of the same periods have the same axis.
   const allX = plot.series.flatMap(({ points }) => points.map((it) => it.x)).filter((it) => fits(plot.x, it));
   const discreteGap = new Set(allX).size > 1 ? SERIES_GAP : SERIES_GAP_SINGLE;
   const gap = plot.x.isDiscrete === true ? discreteGap : 0;
   const x = scaleOf(plot.x, allX, LEFT + gap * series.length, right - gap * series.length);
-  const y = scaleOf(
-    plot.y,
-    allY.filter((it) => fits(plot.y, it)),
-    bottom,
-    TOP,
-  );
-  const grid = [
-    ...x.ticks.map(
-      (it) =>
-        `<path d="M${x.at(it)} ${TOP}V${bottom}" stroke="#eee"/><text x="${x.at(it)}" y="${bottom + 17}" text-anchor="middle">${formatNumber(it)}</text>`,
-    ),
-    ...y.ticks.map(
-      (it) =>
-        `<path d="M${LEFT} ${y.at(it)}H${right}" stroke="#ddd"/><text x="${LEFT - 8}" y="${y.at(it)}" dy="4" text-anchor="end">${formatNumber(it)}</text>`,
-    ),
-  ];
-  const legend = legendPositions(
-    series.map((it) => it.name),
-    width,
-  );
-  const lines = series.map(({ name, points, colour, marker, isDashed }, at) => {
-    const dashes = isDashed === true ? ' stroke-dasharray="6 4"' : "";
+
+  const allY = series.flatMap(({ points }) => points.flatMap((it) => [it.y, ...(it.interval ?? [])]));
+  const visibleY = allY.filter((it) => fits(plot.y, it));
+  const y = scaleOf(plot.y, visibleY, bottom, TOP);
+
+  const grid = drawGrid(x, y, right, bottom);
+  const names = series.map((it) => it.name);
+  const legend = legendPositions(names, width);
+  const lines = series.map((line, at) => {
     const xOf = (point: Point) => x.at(point.x, gap * (at - (series.length - 1) / 2));
-    const markers = (points.length > MARKERS_MAX ? [] : points).map((it) => {
-      const [low, high] = it.interval?.map((end) => y.at(end)) ?? [];
-      const bar = low === high ? "" : `<path d="M${xOf(it)} ${low}h-3h6h-3V${high}h-3h6" stroke-width="1"/>`;
-      return `${bar}<path d="M${xOf(it)} ${y.at(it.y)}${marker}"><title>${escapeHtml(name)}: ${formatNumber(it.y)} at ${formatNumber(it.x)}</title></path>`;
-    });
-    const key = must(legend[at], "a position in the legend");
-    return `<g fill="none" stroke="${colour}" stroke-width="1.5" stroke-linejoin="round">
-<polyline${dashes} points="${points.map((it) => `${xOf(it)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
-<path d="M${key.x} ${key.y}h28"${dashes}/><path d="M${key.x + 14} ${key.y}${marker}"/></g>
-<text x="${key.x + LEGEND_KEY}" y="${key.y + 4}">${escapeHtml(name)}</text>`;
+    return drawSeries(line, xOf, y, must(legend[at], "a position in the legend"));
   });
+
   const legendEnd = Math.max(...legend.map((it) => it.y)) + LEGEND_ROW;
   const note =
     plot.note === undefined
       ? []
       : [`<text x="${LEFT}" y="${legendEnd + 6}" font-style="italic">${escapeHtml(plot.note)}</text>`];
   const height = legendEnd + note.length * LEGEND_ROW;
+
   const title = escapeHtml(plot.title);
   return `${svgStart(width, height, title)}<text x="${width / 2}" y="20" text-anchor="middle" font-size="14" font-weight="600">${title}</text>
 <text x="${(LEFT + right) / 2}" y="${HEIGHT - 8}" text-anchor="middle">${escapeHtml(plot.x.label)}</text>

@@ -133,14 +133,17 @@ export function resolveActor(
   if (record === undefined) {
     return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
   }
+
   if (record.kind === "participant") return resolveParticipantKey(state, now, sender, record.id, actsFor);
   if (record.kind === "seal") return reject("UNKNOWN_SENDER");
   if (record.kind === "device") return resolveDeviceKey(state, now, sender, record.id, actsFor);
+
   if (actsFor !== undefined) {
-    return record.kind === "session"
-      ? resolveStaffSession(state, now, resolveSessionKey(state, now, sender, record.id), actsFor)
-      : reject("NOT_DELEGATED");
+    if (record.kind !== "session") return reject("NOT_DELEGATED");
+    const session = resolveSessionKey(state, now, sender, record.id);
+    return resolveStaffSession(state, now, session, actsFor);
   }
+
   switch (record.kind) {
     case "machine":
       return resolveMachineKey(state, sender, record.id);
@@ -328,11 +331,14 @@ export function checkPermission(
   fields: { readonly kind: string },
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
   if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
+
   // I-5: a thief could still vote with a suspended participant's key, so the recovery key must keep working.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
   if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
+
   const { via, participant: from, delegate: to, session, staffRoles } = actor;
   if (via !== "session" && via !== "delegation") return undefined;
+
   // A session may always revoke itself, because that grants it nothing.
   if (via === "session" && operation.name === "session.revoke") return undefined;
   if (session !== undefined) {
@@ -340,6 +346,7 @@ export function checkPermission(
     if (!isInScope(state.get(sessions, session), operation, fields)) return "OUT_OF_SCOPE";
   }
   if (via === "session") return undefined;
+
   const isAllowed =
     staffRoles === undefined
       ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields)

@@ -409,6 +409,7 @@ export class RunContext implements Context {
     const timers = this.timerChanges.length;
     const staffEffects = this.staffEffects.length;
     const goodsReports = this.goodsReports.length;
+
     this.isDryRun ||= mode === "dryRun";
     let isApplied = false;
     try {

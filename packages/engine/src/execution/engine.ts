@@ -308,11 +308,13 @@ class Execution {
     const { ledger, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
     const { registry } = ledger;
     const { undo } = this;
+
     this.options = options;
     this.operations = registry.operations;
     this.salts = chain;
     this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
     this.recent = new RecentTransactions(chain, hashSecret, undo);
+
     const context = new RunContext(this.overlay, ledger, chain);
     context.containsFaults = options.containsFaults === true;
     this.context = context;
@@ -326,11 +328,17 @@ class Execution {
       recent: this.recent,
       timers: this.timers,
     });
+
     this.ring = new BlockRing(this.overlay, undo);
     this.envelope = envelopeSchema(registry);
     this.stored = storedSchemas(ledger);
+
+    this.restoreRecentLists(options);
+  }
+
+  private restoreRecentLists(options: EngineOptions): void {
     // L-92: a list expires before its block leaves the ring. These entries are read once, so they bypass the cache.
-    const stored = viewOf(reader);
+    const stored = viewOf(options.reader);
     for (const height of this.ring.heights()) {
       const digest = stored.get(recent, height);
       if (digest === undefined) continue;
@@ -353,43 +361,70 @@ class Execution {
       height === this.height + 1,
       `blocks must be executed in order: expected height ${this.height + 1}, got ${height}`,
     );
+
     this.receipts = [];
     this.timersLeft = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.timerCostLeft = BLOCK_TIMER_COST_MAX;
     this.overlay.evict();
     this.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
-    const rules = versionsIn(this.overlay, block);
-    if (rules.from === height) {
-      settleParameters(this.options.ledger.catalog, this.overlay);
-      this.overlay.put(versions, SINGLETON_KEY, rules);
-      // L-52: the upgrade may fix the bug that parked them.
-      retryParkedTimers(this.overlay);
-    }
+
+    this.activateUpgrade(block);
     advanceEpoch(this.overlay, epoch);
-    if (block.keyChanges?.some((it) => it.next === undefined && !isSuspendedKey(this.overlay, it.previous))) {
-      blockWaivers(this.overlay, blockTimeOf(block), this.context.parameter("versionDelay"));
-    }
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
-    if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
+    this.applyKeyChanges(block);
+
     this.runner.beginBlock(height, epoch, block.blockHash);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
     this.context.blockClock = blockTimeOf(block);
+
+    this.runTransactions(block);
+    this.runTimers((due) => due <= block.timersUntil);
+    return this.endBlock(block, this.context.blockClock);
+  }
+
+  /** Has an effect only in the first block of an upgrade. */
+  private activateUpgrade(block: BlockInput): void {
+    const rules = versionsIn(this.overlay, block);
+    if (rules.from !== block.height) return;
+
+    settleParameters(this.options.ledger.catalog, this.overlay);
+    this.overlay.put(versions, SINGLETON_KEY, rules);
+    // L-52: the upgrade may fix the bug that parked them.
+    retryParkedTimers(this.overlay);
+  }
+
+  /** Replaces or removes the validator keys that a recovery block names. */
+  private applyKeyChanges(block: BlockInput): void {
+    const { keyChanges } = block;
+    if (keyChanges === undefined) return;
+
+    const removesUnsuspendedKey = keyChanges.some(
+      (it) => it.next === undefined && !isSuspendedKey(this.overlay, it.previous),
+    );
+    if (removesUnsuspendedKey) {
+      blockWaivers(this.overlay, blockTimeOf(block), this.context.parameter("versionDelay"));
+    }
+    recoverValidators(this.overlay, keyChanges);
+  }
+
+  /** Runs the block's transactions, and the timers that are due before each of them. */
+  private runTransactions(block: BlockInput): void {
     let clock = Nanos.of(0n);
     let done = 0;
     const sendersLeft = () =>
       block.transactions.slice(done).map(({ txid, body }) => this.decodeBody(txid, body).sender);
+
     for (const { transaction, time } of this.withLookahead(block.transactions)) {
       assert(time >= clock, "transactions must be in timestamp order");
       clock = time;
+
       // L-10: a timer due exactly at a transaction's timestamp runs after the transaction.
       this.runTimers((due) => due < time);
       this.receipts.push(this.runner.runTransaction(transaction, time, sendersLeft));
       done++;
     }
-    this.runTimers((due) => due <= block.timersUntil);
-    return this.endBlock(block, this.context.blockClock);
   }
 
   /** L-24: yields the transactions in order, decoding and preverifying LOOKAHEAD transactions ahead. */
@@ -448,24 +483,32 @@ class Execution {
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
     const { chain, ledger } = this.options;
     const { overlay, receipts } = this;
+
     const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts));
     const digests = receiptDigests(this.salts, ledger, receipts);
     const root = receiptsRoot(chain, digests);
+
     const list = this.recent.endBlock(height);
     if (list !== undefined) overlay.put(recent, height, list.digest);
     const expiredRecent = this.recent.expire(clock);
     for (const old of expiredRecent) overlay.remove(recent, old);
+
     assignJoinerSlots(overlay, clock);
     rotateSecretIfAgreed(overlay, height);
+
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
-    const txids = txidsDigest(
-      chain,
-      transactions.map((it) => it.txid),
-    );
-    const header = { height, blockHash, time: clock, receiptsRoot: root, txidsDigest: txids };
+    const txids = transactions.map((it) => it.txid);
+    const header = {
+      height,
+      blockHash,
+      time: clock,
+      receiptsRoot: root,
+      txidsDigest: txidsDigest(chain, txids),
+    };
     const head = nextHead(chain, overlay.get(ledgerHead, SINGLETON_KEY), header);
     overlay.put(ledgerHead, SINGLETON_KEY, head);
     overlay.commit();
+
     const consensus = this.consensusStateAt(height);
     const writes = this.encodeOutput(() => overlay.takeChanges());
     return {

@@ -296,27 +296,33 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
     ...body.currencies.flatMap((it) => [it.issuer, it.attestor]),
   ].map(bytesToKey);
   if (!referenced.every((key) => byKey.has(key))) return "GENESIS_UNKNOWN_KEY";
+
   const codes = body.currencies.map((it) => it.code);
   if (!isUnique(codes) || !isUnique(body.arbiters.map(bytesToKey))) return "GENESIS_DUPLICATE";
   if (!body.participants.every((it) => isUnique(it.roles))) return "GENESIS_DUPLICATE";
   if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
+
   // A legal entity may operate only one validator.
   const legalEntityOf = (key: Uint8Array) =>
     bytesToKey(must(byKey.get(bytesToKey(key)), "a referenced participant").legalDigest);
   const operators = body.validators.map((it) => legalEntityOf(it.participant));
   if (!isUnique(operators)) return "GENESIS_SHARED_OPERATOR";
+
   const hasRole = (key: Uint8Array, role: GenesisParticipant["roles"][number]) =>
     byKey.get(bytesToKey(key))?.roles.includes(role) === true;
   const areLicensed = body.currencies.every(
-    (it) =>
-      hasRole(it.issuer, "issuer") &&
-      hasRole(it.attestor, "attestor") &&
-      legalEntityOf(it.issuer) !== legalEntityOf(it.attestor),
+    ({ issuer, attestor }) =>
+      hasRole(issuer, "issuer") &&
+      hasRole(attestor, "attestor") &&
+      legalEntityOf(issuer) !== legalEntityOf(attestor),
   );
+
   // I-13: the community fund cannot send transactions, so it cannot have roles or operate a validator.
   const isFundValidator = body.validators.some((it) => equalBytes(it.participant, body.fund));
   if (isFundValidator || byKey.get(bytesToKey(body.fund))?.roles.length !== 0) return "GENESIS_ROLE";
-  return areLicensed && body.arbiters.every((key) => hasRole(key, "arbiter")) ? undefined : "GENESIS_ROLE";
+
+  if (!areLicensed) return "GENESIS_ROLE";
+  return body.arbiters.every((key) => hasRole(key, "arbiter")) ? undefined : "GENESIS_ROLE";
 }
 
 /** H-1: each member operates one validator, the state is salted, and no issuer can mint a bridged currency. */
@@ -368,6 +374,9 @@ function participantOf({ roles, ...entry }: GenesisParticipant, memberSince: Nan
   return newParticipant({ ...entry, roles: granted, status: "VERIFIED", memberSince });
 }
 
+/** Returns the id of the genesis participant that has this key. */
+type IdOf = (key: Uint8Array) => Id<"acct">;
+
 function writeState(
   catalog: Catalog,
   { hasher }: GenesisPorts,
@@ -375,36 +384,62 @@ function writeState(
   digest: Digest,
   overlay: Overlay,
 ): void {
+  const idOf = writeParticipants(hasher, body, digest, overlay);
+  for (const { code, issuer, attestor, decimals } of body.currencies) {
+    createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
+  }
+
+  writeRules(catalog, body, overlay);
+  writeValidators(body, idOf, overlay);
+  if (body.arbiters.length > 0) {
+    overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
+  }
+
+  const { name, time, fund } = body;
+  overlay.put(chainSpace, SINGLETON_KEY, { genesis: digest, name, time, fund: idOf(fund) });
+  writeChannelLink(hasher, body, digest, idOf, overlay);
+}
+
+function writeParticipants(hasher: Hasher, body: GenesisBody, digest: Digest, overlay: Overlay): IdOf {
   const ids = new Map<string, Id<"acct">>();
-  const idOf = (key: Uint8Array) => must(ids.get(bytesToKey(key)), "a genesis participant");
   const officeHolders = [
     body.fund,
     ...body.arbiters,
     ...body.currencies.flatMap((it) => [it.issuer, it.attestor]),
   ];
+
   for (const [i, entry] of body.participants.entries()) {
     // W-10: there is no txid, so the ids are derived from the genesis digest.
     const id = deriveId(hasher, "acct", digest, 0, i);
     ids.set(bytesToKey(entry.key), id);
+
     // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
     const dependents = officeHolders.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
     createAccount(overlay, id, { ...participantOf(entry, body.time), status });
     indexName(overlay, { hasher }, id, entry.name);
     if (dependents > 0) overlay.put(accountUsage, id, { ...NO_USAGE, dependents });
+
     overlay.put(keys, entry.key, { kind: "participant", id });
     if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });
   }
-  for (const { code, issuer, attestor, decimals } of body.currencies) {
-    createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
-  }
+
+  return (key) => must(ids.get(bytesToKey(key)), "a genesis participant");
+}
+
+/** Writes the parameters, the enabled domains, the ledger version and the custom modules. */
+function writeRules(catalog: Catalog, body: GenesisBody, overlay: Overlay): void {
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
   settleParameters(catalog, overlay);
+
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   const modules = body.channel?.modules ?? [];
   if (body.ledgerVersion > 1 || modules.length > 0) {
     overlay.put(versions, SINGLETON_KEY, { ...INITIAL_VERSIONS, active: body.ledgerVersion, modules });
   }
+}
+
+function writeValidators(body: GenesisBody, idOf: IdOf, overlay: Overlay): void {
   for (const { key, participant, encryptionKey } of body.validators) {
     const record = {
       participant: idOf(participant),
@@ -418,20 +453,30 @@ function writeState(
     // Registering the key prevents it from being reused for any other purpose.
     overlay.put(keys, key, { kind: "validator", id: idOf(participant) });
   }
+
   const current = body.validators.map((it) => it.key).sort(compareBytes);
   overlay.put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current, members: current });
-  if (body.arbiters.length > 0) {
-    overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
-  }
-  const { name, time, fund } = body;
-  overlay.put(chainSpace, SINGLETON_KEY, { genesis: digest, name, time, fund: idOf(fund) });
+}
+
+/** Links a channel to its main chain. Writes nothing for a main chain. */
+function writeChannelLink(
+  hasher: Hasher,
+  body: GenesisBody,
+  digest: Digest,
+  idOf: IdOf,
+  overlay: Overlay,
+): void {
   if (body.channel === undefined) return;
+
+  const { time, fund } = body;
   const { main, members, currencies: bridged } = body.channel;
   const chainId = chainIdOf(main.name, main.genesis);
   const id = channelIdOf({ hasher, chainId }, registrationOf(body, body.channel, digest));
+
   for (const { code, decimals } of bridged) {
     createCurrency(overlay, code, { ...newCurrency(idOf(fund), idOf(fund), decimals), bridged: true });
   }
+
   overlay.put(channelAnchors, id, firstAnchor({ ...main, chainId }, time));
   overlay.put(channelLink, SINGLETON_KEY, {
     id,

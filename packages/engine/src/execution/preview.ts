@@ -79,30 +79,37 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   if (ops.some((op) => op.kind === "validator.setNextSecret")) {
     return { kind: "unknown", reason: "the result depends on the ledger secret" };
   }
+
   const state = viewOf(reader);
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
+
   const { active, scheduled } = versionsOf(state);
   if (active !== LEDGER_VERSION) {
     return { kind: "unknown", reason: "the chain runs another ledger version than this client" };
   }
+
   const time = now > header.time ? now : header.time;
-  if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled)) {
-    return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
-  }
+  const mayUpgrade =
+    scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled);
+  if (mayUpgrade) return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
+
   const expected = runInBlock(reader, request, header.height + 1, time);
   if (expected.kind !== "refused") return expected;
+
   const { code, opIndex } = expected.refusal;
-  const isCertain = [
-    runInBlock(reader, request, header.height + 1, header.time),
-    runInBlock(reader, request, header.height + BLOCKS_AHEAD_MAX, addNanos(time, validFor)),
-  ].every((it) => it.kind === "refused" && it.refusal.code === code && it.refusal.opIndex === opIndex);
+  const earliest = runInBlock(reader, request, header.height + 1, header.time);
+  const latest = runInBlock(reader, request, header.height + BLOCKS_AHEAD_MAX, addNanos(time, validFor));
+  const isCertain = [earliest, latest].every(
+    (it) => it.kind === "refused" && it.refusal.code === code && it.refusal.opIndex === opIndex,
+  );
   return isCertain ? expected : { kind: "unknown", reason: "the result depends on the time of execution" };
 }
 
 function runInBlock(reader: EntryReader, request: PreviewRequest, height: number, time: Nanos): Preview {
   const { ledger, chain, sender, ops } = request;
   const newIds: string[] = [];
+
   // Their absence causes no refusal. Timer keys need the ledger secret, and most senders may not read the others.
   const unread = [
     ledger.registry.timerSpace,
@@ -114,13 +121,16 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
     const hex = bytesToHex(key);
     return unread.includes(numberOfKey(key)) || newIds.some((id) => hex.includes(id));
   };
+
   const overlay = new Overlay({ get: (key) => (isAbsent(key) ? undefined : reader.get(key)) });
   const context = new PreviewContext(overlay, request, (id) => newIds.push(bytesToHex(id)));
   context.height = Height.of(height);
   context.blockHash = chainDigest(chain, "preview-block", u64ToBytes(time));
+
   const actor = resolveActor(overlay, time, sender, request.for);
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);
+
   // Entries of different heights can form a cycle, such as two units that are installed in each other.
   context.work.start(COST_MAX);
   const failed = runAll({ overlay, ledger, context }, ops);

@@ -175,16 +175,18 @@ export function createRegistry(
     .flatMap((it) => it.timers)
     .map((it) => (it.name === "proposal.executes" ? { ...it, events: [...it.events, ...actionEvents] } : it))
     .sort(byNumber);
+
   const allOperations = [...operations, ...retired.map(retiredOperation)];
   const allTimers = [...timers, ...modules.flatMap((it) => it.retiredTimers ?? [])];
   const emitted = [...operations, ...allTimers].flatMap((it) => it.events);
-  const events = [...new Set([...emitted, ...modules.flatMap((it) => it.retiredEvents ?? [])])].sort(
-    byNumber,
-  );
+  const retiredEvents = modules.flatMap((it) => it.retiredEvents ?? []);
+  const events = [...new Set([...emitted, ...retiredEvents])].sort(byNumber);
+
   for (const { name, by, rights } of operations) assertRights(name, by, rights);
   assertDistinct(allOperations, "operation");
   assertDistinct(allTimers, "timer");
   assertDistinct(events, "event");
+
   const timerSchema = schemaOf(allTimers);
   const timerEntry = tuple({
     timer: timerSchema,
@@ -192,6 +194,7 @@ export function createRegistry(
     lateBy: optional(Duration.schema),
     parked: optional(countSchema),
   });
+
   return {
     operations,
     timers,

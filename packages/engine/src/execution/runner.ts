@@ -135,31 +135,39 @@ export class Runner {
     if (this.work.needsShares) {
       this.work.divideAmong(new Map(sendersLeft().map((it) => this.companyAndRegistrarOf(it))));
     }
+
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId) {
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
     }
+
     recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
     const meter = new StorageMeter(this.deps, transaction, charged, time);
     const admitted = this.admit(transaction, time, charged, this.work);
     const admission = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
+
     const isRefused = admission instanceof Refusal;
     const receipt = isRefused
       ? refusedReceipt(transaction, time, admission)
       : this.runOperations(transaction, time, admission, meter);
+
     // L-9: work is charged even if it was rolled back.
-    const cost = Math.max(this.minCostOf(transaction), isRefused ? 0 : Math.min(COST_MAX, context.work.cost));
+    const minCost = this.minCostOf(transaction);
+    const workCost = isRefused ? 0 : Math.min(COST_MAX, context.work.cost);
+    const cost = Math.max(minCost, workCost);
     if (!isRefused) this.work.add(admission.company, charged, cost);
+
     // No quota limits expired transactions, so one account could otherwise use up its group's total with them.
     const group = isRefused ? undefined : admission.group;
     // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
-    const spent = isInactive || (isRefused && FREE_REFUSALS.has(admission.code)) ? 0 : cost;
+    const isFree = isInactive || (isRefused && FREE_REFUSALS.has(admission.code));
     if (!isInactive) meter.finish();
+
     // L-4: refused transactions also leave a replay marker.
-    recent.add({ txid, sender, at, validUntil, charged, group, cost: spent, time });
+    recent.add({ txid, sender, at, validUntil, charged, group, cost: isFree ? 0 : cost, time });
     return receipt;
   }
 
@@ -184,10 +192,12 @@ export class Runner {
     const { ops, sender, chainId } = transaction;
     const verifiesChip = ops.some((op) => ledger.registry.operation(op.kind).verifiesChip === true);
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
+
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
     const admission = this.admit(transaction, time, charged, this.dryRunWork);
     if (admission instanceof Refusal) return NO_SIGNATURES;
+
     const { actor, group, company, allowance } = admission;
     const payer = group === undefined ? charged : group.payer;
     const name = payer === undefined ? "" : bytesToKey(payer.account);
@@ -195,6 +205,7 @@ export class Runner {
     if (cost > allowance) return NO_SIGNATURES;
     pending.set(name, cost);
     this.dryRunWork.add(company, charged, this.minCostOf(transaction));
+
     this.collector.context.beginTransaction(transaction, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = ledger.registry.operation(op.kind);
@@ -214,17 +225,21 @@ export class Runner {
   ): Admission | Refusal {
     const { context, overlay, recent, ledger } = this.deps;
     const { sender, at, validUntil, ops } = transaction;
+
     if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
     if (now < subtractNanos(at, context.parameter("skew"))) return new Refusal("NOT_YET_VALID", { at });
     if (validUntil > addNanos(at, context.parameter("window"))) {
       return new Refusal("VALID_TOO_LONG", { validUntil });
     }
     if (now > validUntil) return new Refusal("EXPIRED", { validUntil });
+
     // L-54: otherwise a party could act on a deadline that is about to move.
     const { movesLeft } = this.deps.timers;
     if (movesLeft > 0) return new Refusal("RESUMING", { deadlinesLeft: movesLeft });
+
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
+
     const participant = this.participantOf(charged);
     const group = groupOf(participant);
     const usage = this.usageOf(charged, participant, group, sender);
@@ -232,9 +247,11 @@ export class Runner {
     const isEssential = isSingleEssential(ledger.registry, ops);
     const minCost = this.minCostOf(transaction);
     if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
+
     const company = companyOf(charged, participant);
     const blockAllowance = work.allowance(company, charged, isEssential);
     if (minCost > blockAllowance) return new Refusal("BLOCK_FULL", {});
+
     const allowance = isEssential
       ? Number.POSITIVE_INFINITY
       : Math.min(COMPANY_COST_MAX, workAllowance(usage));
@@ -291,6 +308,7 @@ export class Runner {
     context.beginTransaction(transaction, time, actor);
     meter.start(ops, actor.participant);
     context.work.start(Math.min(allowance, blockAllowance), transaction.bytes);
+
     const failed = runAll(this.deps, ops);
     if (failed !== undefined) {
       overlay.revert(mark);
@@ -298,6 +316,7 @@ export class Runner {
       const refusal = isBlockFull ? new Refusal("BLOCK_FULL", {}) : failed.refusal;
       return refusedReceipt(transaction, time, refusal, failed.opIndex);
     }
+
     const overQuota = this.deps.encodeOutput(() =>
       meter.addResults(mark, context.events, context.timersSet, actor.staffRoles && actor.participant),
     );
@@ -305,6 +324,7 @@ export class Runner {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, overQuota);
     }
+
     this.deps.timers.applyChanges();
     overlay.commit();
     return { kind: "transaction", txid, time, refusal: undefined, events: context.events };

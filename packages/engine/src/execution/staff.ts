@@ -80,6 +80,7 @@ export function finishStaffTransaction(
   const cost = totalOutflow(effects);
   const roles = must(staffRoles, "the roles of a staff member");
   const operations = ops.map((it) => registry.operation(it.kind));
+
   // Warnings are the work of the role `quality`, and must not wait for an approver.
   const goods = effects
     .filter((it) => it.kind === "goods")
@@ -88,16 +89,18 @@ export function finishStaffTransaction(
   const cause = effect && { effect };
   const needsApproval =
     effect !== undefined || operations.some((it) => staffAccess(roles, it.rights) === "withApproval");
+
   for (const cap of effects.filter((it) => it.kind === "cap")) {
     const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
-    check(!needsApproval && isMeasured(all) && !operations.some((it) => it.isDisposal), "COST_UNKNOWN", {
-      ...cause,
-    });
+    const isCostKnown = !needsApproval && isMeasured(all) && !operations.some((it) => it.isDisposal);
+    check(isCostKnown, "COST_UNKNOWN", { ...cause });
     const total = totalOutflow(all);
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
+
   if (approval === undefined) {
-    if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost)) {
+    const mayActAlone = !needsApproval && isMeasured(effects);
+    if (!mayActAlone || !chargeLimit(ctx, delegate, cost)) {
       refuse("APPROVAL_NEEDED", { ...cost, ...cause, ...totalsOf(goods) });
     }
   } else {
@@ -105,11 +108,29 @@ export function finishStaffTransaction(
     check(effect === undefined, "APPROVER_GRANT", { ...cause });
     if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
   }
+
   const who = {
     by: must(ctx.delegate, "the staff member"),
     approvedBy: approval && (delegate ?? ctx.acting),
     at: ctx.now,
   };
+  recordActions(ctx, registry, ops, effects, who);
+
+  const last = operations.findLast((it) => it.isUnlogged !== true);
+  if (last === undefined) return;
+  const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
+  const log = ctx.get(staffLog, ctx.acting) ?? [];
+  ctx.put(staffLog, ctx.acting, [...log, entry].slice(-STAFF_LOG_MAX));
+}
+
+/** Notes who acted on each record that an operation names or has created. */
+function recordActions(
+  ctx: Context,
+  registry: Registry,
+  ops: readonly Named[],
+  effects: readonly StaffEffect[],
+  who: Omit<StaffAction, "operation">,
+): void {
   for (const [opIndex, op] of ops.entries()) {
     const { number: operation, objects } = registry.operation(op.kind);
     const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
@@ -117,10 +138,6 @@ export function finishStaffTransaction(
       addAction(ctx, record, { ...who, operation });
     }
   }
-  const last = operations.findLast((it) => it.isUnlogged !== true);
-  if (last === undefined) return;
-  const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
-  ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
 }
 
 /** I-22: the totals that a request for approval repeats, such as `writeOff: "3 pcs, 500 mg"`. */

@@ -231,25 +231,31 @@ export class StateStore {
     if (head === undefined) {
       return isStoreEmpty(catalog, store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
     }
+
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
+
     const saved = readUsableTree(store, head);
     const found =
       paging && saved
         ? TreeCommitment.open(salts, paging, saved, nextSaltSource(chain, viewOf(store), height))
         : undefined;
-    const opened = found && catchUp(found, store, head) ? found : undefined;
+    const isCaughtUp = found !== undefined && catchUp(found, store, head);
+    const opened = isCaughtUp ? found : undefined;
+
     if (opened === undefined) paging?.pages.releaseBefore(paging.pages.end);
     const commitment =
       opened ??
       new TreeCommitment(salts, paging, buildTree(salts, allEntries(catalog, store), paging, onProgress));
     if (!equalBytes(commitment.root, head.root)) return reject("STATE_DAMAGED", { height });
+
     for (const [listHeight, digest] of readAll(store, recent)) {
       const list = store.get(listKey(listHeight));
       const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
+
     const state = new StateStore(catalog, store, commitment, head, paging);
     state.hasRebuiltTree = paging !== undefined && saved !== undefined && opened === undefined;
     if (opened && paging) state.flushed.push(paging.pages.retainFrom(0));
@@ -333,14 +339,13 @@ export class StateStore {
     this.lastSave = undefined;
     const reader = this.store.pin();
     const { keying, oldestPage } = this.commitment;
+
     if (paging === undefined) {
-      const commitment = new TreeCommitment(
-        keying,
-        undefined,
-        buildTree(keying, allEntries(this.catalog, this.store)),
-      );
+      const tree = buildTree(keying, allEntries(this.catalog, this.store));
+      const commitment = new TreeCommitment(keying, undefined, tree);
       return { head, reader, commitment, release: () => reader.release() };
     }
+
     const { pages } = paging;
     const saved = must(this.commitment.save(head.root), "the tree of the last block");
     const releasePages = pages.retainFrom(oldestPage);
@@ -349,6 +354,7 @@ export class StateStore {
       releasePages();
       if (this.openPin?.saved === saved) this.openPin = undefined;
     };
+
     const open = (): TreeCommitment => {
       if (this.openPin?.saved === saved) return this.openPin.commitment;
       const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
@@ -356,6 +362,7 @@ export class StateStore {
       this.openPin = { saved, commitment };
       return commitment;
     };
+
     return {
       head,
       reader,

@@ -154,6 +154,7 @@ export function nextValidatorSet(state: StateView): readonly Uint8Array[] {
   const max = maxChangesPerEpoch(current.length);
   const ready = members.filter((it) => it.status === "READY").sort(byAdmission);
   const leaving = members.filter((it) => it.status === "LEAVING").sort(byAdmission);
+
   const added: Member[] = [];
   const removed: Uint8Array[] = [];
   for (const member of ready) {
@@ -165,11 +166,14 @@ export function nextValidatorSet(state: StateView): readonly Uint8Array[] {
       removed.push(member.replaces);
     }
   }
+
   for (const { key } of leaving) {
     if (removed.length === max) break;
     // The set must never become empty.
-    if (!includesId(removed, key) && current.length - removed.length + added.length > 1) removed.push(key);
+    const size = current.length - removed.length + added.length;
+    if (!includesId(removed, key) && size > 1) removed.push(key);
   }
+
   const staying = current.filter((key) => !includesId(removed, key));
   return [...staying, ...added.map((it) => it.key)].sort(compareBytes);
 }

@@ -56,38 +56,42 @@ export function ledgerDeclarations(ledger: Ledger, hasher: Hasher): readonly str
   };
   const builtIn = <T extends { readonly number: number }>(all: readonly T[]) =>
     all.filter((it) => !isCustomNumber(it.number));
+
   const meter = new WorkMeter();
-  const domains = registry.optionalDomains;
-  return [
-    ...Object.entries(meter.prices).map(([name, it]) => declarationLine(`price ${name}`, it)),
-    ...builtIn(registry.operations).map((it) =>
-      line(`operation ${it.name}`, {
-        by: DEFAULT_VIA,
-        ...it,
-        fields: format(tuple(it.fields)),
-        domain: registry.neededDomains.get(it.name),
+  const prices = Object.entries(meter.prices).map(([name, price]) => declarationLine(`price ${name}`, price));
+
+  const operations = builtIn(registry.operations).map((operation) =>
+    line(`operation ${operation.name}`, {
+      by: DEFAULT_VIA,
+      ...operation,
+      fields: format(tuple(operation.fields)),
+      domain: registry.neededDomains.get(operation.name),
+    }),
+  );
+  const timers = builtIn(registry.timers).map((timer) =>
+    line(`timer ${timer.name}`, { ...timer, fields: format(tuple(timer.fields)) }),
+  );
+  const events = builtIn(registry.events).map((event) =>
+    line(`event ${event.name}`, { ...event, fields: format(tuple(event.fields)) }),
+  );
+  const codes = builtIn(catalog.refusals).map((it) => line(`code ${it.code}`, it));
+
+  const keyspaces = builtIn(ledger.keyspaces)
+    .filter((it) => it.number !== registry.timerSpace.number)
+    .map((space) =>
+      line(`keyspace ${space.name}`, {
+        ...space,
+        key: format(space.key),
+        value: format(space.value),
+        isPricedBySize: meter.isPricedBySize(space.value),
       }),
-    ),
-    ...builtIn(registry.timers).map((it) =>
-      line(`timer ${it.name}`, { ...it, fields: format(tuple(it.fields)) }),
-    ),
-    ...builtIn(registry.events).map((it) =>
-      line(`event ${it.name}`, { ...it, fields: format(tuple(it.fields)) }),
-    ),
-    ...builtIn(catalog.refusals).map((it) => line(`code ${it.code}`, it)),
-    ...builtIn(ledger.keyspaces)
-      .filter((it) => it.number !== registry.timerSpace.number)
-      .map((it) =>
-        line(`keyspace ${it.name}`, {
-          ...it,
-          key: format(it.key),
-          value: format(it.value),
-          isPricedBySize: meter.isPricedBySize(it.value),
-        }),
-      ),
-    ...catalog.parameterNames.map((it) => line(`parameter ${it}`, catalog.parameter(it))),
-    ...domains.map(({ name, dependsOn }) =>
-      line(`domain ${name}`, { needs: dependsOn.filter((other) => domains.some((it) => it.name === other)) }),
-    ),
-  ];
+    );
+  const parameters = catalog.parameterNames.map((it) => line(`parameter ${it}`, catalog.parameter(it)));
+
+  const isOptional = (name: string) => registry.optionalDomains.some((it) => it.name === name);
+  const domains = registry.optionalDomains.map(({ name, dependsOn }) =>
+    line(`domain ${name}`, { needs: dependsOn.filter(isOptional) }),
+  );
+
+  return [...prices, ...operations, ...timers, ...events, ...codes, ...keyspaces, ...parameters, ...domains];
 }

@@ -99,9 +99,11 @@ function subtreeDigest(hasher: Hasher, leaves: readonly Leaf[], rootDepth: numbe
   const rows = new Nodes();
   /** The slots of one height are hashed in bulk. Leaves have height 0. */
   const slotsByHeight: number[][] = [];
+
   const place = (slot: number, from: number, end: number, depth: number): number => {
     const first = leaves[from];
     if (first === undefined || from === end) return 0;
+
     const row = rows.allocate();
     rows.refs[slot] = row;
     let height = 0;
@@ -111,20 +113,29 @@ function subtreeDigest(hasher: Hasher, leaves: readonly Leaf[], rootDepth: numbe
     } else {
       let middle = from;
       while (middle < end && bitAt(leaves[middle]?.keyHash ?? EMPTY, depth) === 0) middle++;
-      height =
-        1 + Math.max(place(2 * row, from, middle, depth + 1), place(2 * row + 1, middle, end, depth + 1));
+      const leftHeight = place(2 * row, from, middle, depth + 1);
+      const rightHeight = place(2 * row + 1, middle, end, depth + 1);
+      height = 1 + Math.max(leftHeight, rightHeight);
     }
+
     if (height === slotsByHeight.length) slotsByHeight.push([]);
     slotsByHeight[height]?.push(slot);
     return height;
   };
+
   place(ROOT_SLOT, 0, leaves.length, rootDepth);
+  return hashUpwards(hasher, rows, slotsByHeight);
+}
+
+/** Hashes the slots of each height, starting with the leaves, and returns the root's digest. */
+function hashUpwards(hasher: Hasher, rows: Nodes, slotsByHeight: readonly (readonly number[])[]): Digest {
   const { refs, words, bytes } = rows;
   const batch = new PairBatch(hasher);
   for (const [height, slots] of slotsByHeight.entries()) {
     const flush = () => batch.flush(words, bytes, NOT_KIND_BIT, height === 0 ? KIND_BIT : 0);
     for (const slot of slots) {
-      if (batch.add(words, (refs[slot] ?? 0) * WORDS_PER_ROW, slot * WORDS_PER_DIGEST)) flush();
+      const isFull = batch.add(words, (refs[slot] ?? 0) * WORDS_PER_ROW, slot * WORDS_PER_DIGEST);
+      if (isFull) flush();
     }
     flush();
   }

@@ -48,7 +48,9 @@ export function listSiblings(
   while (level.length > DIGEST_BYTES) {
     if (from % 2 === 1) siblings.push(digestAt(level, from - 1));
     if (to % 2 === 1 && to * DIGEST_BYTES < level.length) siblings.push(digestAt(level, to));
-    [level, from, to] = [parentsOf(hasher, level), Math.floor(from / 2), Math.ceil(to / 2)];
+    level = parentsOf(hasher, level);
+    from = Math.floor(from / 2);
+    to = Math.ceil(to / 2);
   }
   return siblings;
 }
@@ -56,16 +58,20 @@ export function listSiblings(
 /** The root that a slice leads to. Undefined if the slice has the wrong shape, or omits a whole list. */
 export function sliceRoot(hasher: Hasher, { count, first, items, siblings }: ListSlice): Digest | undefined {
   if (first + items.length > count || (items.length === 0 && count > 0)) return undefined;
+
   let level: Uint8Array = new Uint8Array(items.length * DIGEST_BYTES);
   for (const [i, item] of items.entries()) level.set(item, i * DIGEST_BYTES);
+
   let used = 0;
   const take = () => siblings[used++] ?? ZERO_DIGEST;
-  for (let [width, from] = [count, first]; width > 1; width = Math.ceil(width / 2)) {
+  let from = first;
+  for (let width = count; width > 1; width = Math.ceil(width / 2)) {
     const to = from + level.length / DIGEST_BYTES;
     const left = from % 2 === 1 ? [take()] : [];
     const right = to % 2 === 1 && to < width ? [take()] : [];
     level = parentsOf(hasher, concatBytes(...left, level, ...right));
     from = Math.floor(from / 2);
   }
+
   return used === siblings.length ? listRoot(hasher, level) : undefined;
 }

@@ -63,11 +63,16 @@ export function searchPages(
   keyHash: Uint8Array,
   read: (address: number) => Uint32Array,
 ): LeafLocation {
-  for (let words = page, at = 1, depth = firstDepth; ; depth++) {
+  let words = page;
+  let at = 1;
+  for (let depth = firstDepth; ; depth++) {
     const tag = words[at] ?? EMPTY;
     if (tag !== NODE) return { words, at: tag < NODE ? at + HASHES_AT : -1 };
     at = bitAt(keyHash, depth) === 0 ? at + 1 : subtreeEnd(words, at + 1);
-    if (words[at] === LINK) [words, at] = [read(linkAt(words, at)), 1];
+    if (words[at] === LINK) {
+      words = read(linkAt(words, at));
+      at = 1;
+    }
   }
 }
 

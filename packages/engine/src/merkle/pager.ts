@@ -70,8 +70,11 @@ export class Pager {
 
   /** Loads the root page. Returns false if it is missing or does not match the root's digest. */
   open({ root, oldest, passStart, cursor }: SavedPages): boolean {
-    [this.#oldest, this.#passStart, this.#compactionCursor] = [oldest, passStart, cursor];
+    this.#oldest = oldest;
+    this.#passStart = passStart;
+    this.#compactionCursor = cursor;
     this.#nodes.addresses[ROOT_SLOT] = root;
+
     const page = this.#paging.pages.read(root);
     if (page === undefined) return false;
     this.#codec.load(ROOT_SLOT, page);
@@ -129,10 +132,14 @@ export class Pager {
     if (this.#compactionDue > 0) this.#compact(ROOT_SLOT, 0, CURSOR_RANGE);
     const { addresses } = this.#nodes;
     if (addresses[ROOT_SLOT] === 0) this.#codec.store(ROOT_SLOT);
+
     if (this.#compactionCursor === CURSOR_RANGE) {
-      [this.#oldest, this.#passStart] = [this.#passStart, this.#paging.pages.end];
-      [this.#compactionCursor, this.#compactionDue] = [0, 0];
+      this.#oldest = this.#passStart;
+      this.#passStart = this.#paging.pages.end;
+      this.#compactionCursor = 0;
+      this.#compactionDue = 0;
     }
+
     const root = addresses[ROOT_SLOT] ?? 0;
     return { root, oldest: this.#oldest, passStart: this.#passStart, cursor: this.#compactionCursor };
   }

@@ -161,17 +161,14 @@ export class Updater {
     const isOther = ref < 0 && !this.#isKeyOf(toLeafRow(ref), change);
     if (isOther && !isRemoval) return false;
     if (isOther || (isRemoval && ref === 0)) return true;
+
     const { refs, words } = this.#nodes;
     const leaves = this.#leaves;
     const key = change * WORDS_PER_ROW;
     const value = toLeafRow(ref) * WORDS_PER_ROW + WORDS_PER_DIGEST;
-    this.#inverse.add(
-      this.#keys[change] ?? NO_KEY,
-      this.#leafWords,
-      key,
-      ref === 0 ? undefined : leaves.words,
-      value,
-    );
+    const oldWords = ref === 0 ? undefined : leaves.words;
+    this.#inverse.add(this.#keys[change] ?? NO_KEY, this.#leafWords, key, oldWords, value);
+
     const at = slot * WORDS_PER_DIGEST;
     if (isRemoval) {
       refs[slot] = 0;
@@ -180,6 +177,7 @@ export class Updater {
       this.size--;
       return true;
     }
+
     if (ref === 0) refs[slot] = this.#putLeaf(change);
     else copyDigest(leaves.words, value, this.#leafWords, key + WORDS_PER_DIGEST);
     copyDigest(words, at, this.#digests, change * WORDS_PER_DIGEST);

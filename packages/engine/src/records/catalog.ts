@@ -128,6 +128,7 @@ export function createCatalog(parts: readonly CatalogPart[]): Catalog {
   const manifests = all.flatMap((it) => it.manifests);
   const retired = all.flatMap((it) => it.retired ?? []);
   const tables = [...manifests, ...retired];
+
   const refusals = tables
     .flatMap((it) => Object.entries(it.refusals))
     .flatMap(([code, [number, message, advice]]) =>
@@ -137,6 +138,7 @@ export function createCatalog(parts: readonly CatalogPart[]): Catalog {
   const keyspaces = tables.flatMap((it) => it.keyspaces);
   const keyspaceNumbers = keyspaces.map((it) => it.number).sort((a, b) => a - b);
   const entities = keyspaces.filter((it): it is Entity => "noun" in it);
+
   const uniqueValues: Readonly<Record<string, readonly (string | number)[]>> = {
     "refusal code": refusals.map((it) => it.code),
     "refusal number": refusals.map((it) => it.number),
@@ -149,6 +151,7 @@ export function createCatalog(parts: readonly CatalogPart[]): Catalog {
     command: manifests.flatMap((it) => Object.keys(it.commands)),
   };
   for (const [label, values] of Object.entries(uniqueValues)) assertUnique(label, values);
+
   addActions(manifests.flatMap((it) => it.actions ?? []));
   const retiredOperations = retired.flatMap((it) => it.operations);
   return {

@@ -20,6 +20,7 @@ export interface Change {
 export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "get">): readonly Write[] {
   const keys = encodeEach(changes, (writer, it) => it.keys.write(writer, it.index));
   const values = encodeEach(changes, (writer, { space, record }) => record?.write(writer, space));
+
   const byKeyspace = new Map<number, Write[]>();
   const add = (write: Write): void => {
     const number = numberOfKey(write.key);
@@ -33,6 +34,7 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
       if (!wasStored || !isStored(reader, write)) add(write);
     }
   };
+
   changes.forEach((change, i) => {
     const { space, record } = change;
     const key = must(keys[i], "an encoded key");
@@ -40,6 +42,11 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (space.projections !== undefined) addProjections(change, key);
     record?.release();
   });
+
+  return inKeyOrder(byKeyspace);
+}
+
+function inKeyOrder(byKeyspace: ReadonlyMap<number, Write[]>): readonly Write[] {
   const sorted: Write[] = [];
   // The keyspace number is also the key prefix.
   for (const [, writes] of [...byKeyspace].sort(([a], [b]) => a - b)) {

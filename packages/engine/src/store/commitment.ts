@@ -204,8 +204,12 @@ export class TreeCommitment implements Commitment {
     while (this.prepareResalt(keying, reader) < 1) {
       this.onResaltProgress?.(this.next?.commitment.tree.size ?? 0, this.tree.size);
     }
+
     const { tree, entries } = must(this.next, "the tree of the next secret").commitment;
-    [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, later];
+    this.tree = tree;
+    this.entries = entries;
+    this.keying = keying;
+    this.next = later;
   }
 
   /** T-14: proves the entry or its absence. `value` must be the key's current value. */

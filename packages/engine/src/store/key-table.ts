@@ -65,10 +65,14 @@ export function hashWords(words: Uint32Array, length: number, secret: HashSecret
   let v1 = secret[1] | 0;
   let v2 = v0 ^ 0x6c796765;
   let v3 = v1 ^ 0x74656462;
+
   // One round per word, one for the length, and three finalisation rounds.
   for (let i = 0; i < count + 4; i++) {
-    const word = i < count ? (words[i] ?? 0) : i === count ? length : 0;
-    if (i === count + 1) v2 ^= 0xff;
+    let word = 0;
+    if (i < count) word = words[i] ?? 0;
+    else if (i === count) word = length;
+    else if (i === count + 1) v2 ^= 0xff;
+
     v3 ^= word;
     v0 = (v0 + v1) | 0;
     v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;
@@ -82,6 +86,7 @@ export function hashWords(words: Uint32Array, length: number, secret: HashSecret
     v2 = (v2 << 16) | (v2 >>> 16);
     v0 ^= word;
   }
+
   return (v1 ^ v3) >>> 0;
 }
 

@@ -220,18 +220,19 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const payer = wasAccepted ? charged : undefined;
   const budget = budgetOf(state, payer, payer && participant);
   const regular = [budget];
+
   // L-55: one stolen key must not be able to stop the others.
   if (payer !== undefined && isShared(payer)) {
-    regular.push({
-      id: { payer, isReserve: false, key: isManaged(payer) ? state.get(keys, sender)?.id : sender },
-      bytesPerDay:
-        budget.bytesPerDay / (payer.by === "appointee" ? APPOINTEES_PER_BUDGET : KEYS_PER_SHARED_QUOTA),
-    });
+    const key = isManaged(payer) ? state.get(keys, sender)?.id : sender;
+    const shares = payer.by === "appointee" ? APPOINTEES_PER_BUDGET : KEYS_PER_SHARED_QUOTA;
+    regular.push({ id: { payer, isReserve: false, key }, bytesPerDay: budget.bytesPerDay / shares });
   }
+
   const registrar = sharingRegistrarOf(participant);
   const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
   const customers = registrar && ({ account: registrar, by: "customers" } as const);
   if (stage !== "any") regular.push(sharedBudgetOf(state, customers));
+
   const reserve = { payer: stage === "none" ? customers : payer, isReserve: true, key: undefined };
   const renewer = payer?.by === "staff" ? ({ ...payer, by: "renewals" } as const) : undefined;
   return {

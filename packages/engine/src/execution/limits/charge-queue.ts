@@ -68,6 +68,10 @@ export class ChargeQueue<Total> {
       costs[i] = this.costs[slot] ?? 0;
       times[i] = this.times[slot] ?? 0n;
     }
-    [this.totals, this.costs, this.times, this.first] = [totals, costs, times, 0];
+
+    this.totals = totals;
+    this.costs = costs;
+    this.times = times;
+    this.first = 0;
   }
 }

@@ -120,18 +120,21 @@ export class StorageMeter {
     const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number && !UNCOUNTED.has(it));
     const refusal = growth === 0 ? undefined : this.addState(growth, company ?? this.payer?.account);
     if (refusal !== undefined) return refusal;
+
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
     const copies = growth > 0 ? overlay.growthSince(mark, (it) => this.eventCopies.has(it)) : 0;
     const indexed = this.indexedBytesFactor * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     if (this.payFromImportAllowance(bytes)) return undefined;
+
     const shared = overflowBudgetOf(overlay, this.payer, bytes);
     if (shared !== undefined && this.budgets?.some(isSharedByCustomers) === false) {
       const wait = this.check.levelOf(shared) - LEVEL_MAX;
       if (wait > 0n) return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
       this.budgets = [...this.budgets, shared];
     }
+
     this.bytes = bytes;
     return undefined;
   }

@@ -101,20 +101,26 @@ export class TimerRunner {
     const { overlay, registry, context } = this.deps;
     const entry = removeTimer(overlay, registry, key);
     this.queue.remove(key, entry);
+
     const { timer } = entry;
     const definition = registry.timer(timer.kind);
     const delay = this.delayOf(entry);
     const isLate = parkedAt !== undefined || entry.lateBy !== undefined;
     const now = delay > 0n || (isLate && this.now > key.due) ? this.now : key.due;
+
     const mark = overlay.mark();
-    context.begin(key.id, now, undefined, isLate && delay === 0n ? durationBetween(key.due, now) : undefined);
+    const lateBy = isLate && delay === 0n ? durationBetween(key.due, now) : undefined;
+    context.begin(key.id, now, undefined, lateBy);
     context.beginOperation(0, definition.events);
+
     // The record of a parked timer may have shown a passed deadline, so nobody could respond meanwhile.
-    const by = Duration.of(delay + (parkedAt !== undefined && now > parkedAt ? now - parkedAt : 0n));
+    const parkedFor = parkedAt !== undefined && now > parkedAt ? now - parkedAt : 0n;
+    const by = Duration.of(delay + parkedFor);
     const refusal = context.runTimerHandler(definition, () => {
       if (delay === 0n) definition.run(context, timer);
       else context.moveTimer(timer, must(definition.postpone?.(context, timer, by), "a postponed deadline"));
     });
+
     if (refusal === undefined) this.applyChanges();
     else overlay.revert(mark);
     // A deadline that has passed must not move in a later outage.
@@ -122,6 +128,7 @@ export class TimerRunner {
       park(overlay, registry, key, delay > 0n ? entry : { ...entry, pausedBefore: undefined }, now);
     }
     overlay.commit();
+
     const outcome = {
       refusal: refusal && toRefusalRecord(refusal, undefined),
       events: refusal ? [] : context.events,

@@ -514,14 +514,18 @@ export const openProposal = operation({
   run(ctx, { action, closesAt }) {
     const hasVote = isVoter(ctx);
     if (!hasVote) requireLimitRequest(ctx, action, closesAt);
+
     const indexKey = openProposalKey(action);
     const pending = ctx.get(openProposals, indexKey) ?? [];
-    check(!pending.some((it) => equalBytes(ctx.require(proposals, it).proposer, ctx.acting)), "DUPLICATE");
+    const hasOwnPending = pending.some((it) => equalBytes(ctx.require(proposals, it).proposer, ctx.acting));
+    check(!hasOwnPending, "DUPLICATE");
     check(pending.length < RIVAL_PROPOSALS_MAX, "TOO_MANY_OPEN");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");
+
     const refusal = ctx.attempt(() => execute(ctx, action, ctx.now), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
+
     const proposer = ctx.acting;
     // L-17: a lowered `openObjectsMax` must not block its own reversal. The number of parameters bounds these.
     openObject(ctx, proposer, action.kind === "params.set" ? Number.POSITIVE_INFINITY : ESSENTIAL_OBJECTS);
@@ -529,6 +533,7 @@ export const openProposal = operation({
     ctx.put(openProposals, indexKey, [...pending, id]);
     ctx.setTimer(proposalCloses, closesAt, { proposal: id });
     ctx.emit(proposalOpened, { proposal: id, action, proposer, closesAt });
+
     const proposal: Proposal = {
       action,
       proposer,

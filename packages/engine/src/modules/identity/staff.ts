@@ -55,8 +55,10 @@ function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appoi
   check(STAFF_PERIOD_MIN <= period && period <= STAFF_TERM_MAX, "DEADLINE_OUT_OF_BOUNDS", {
     reason: "the period must be between 1 hour and 730 days",
   });
+
   const allowed = by && staffRecord(ctx, ctx.acting, by.administrator).administers?.roles;
   for (const role of roles) check(allowed?.includes(role) !== false, "ADMINISTRATOR_LIMIT", { role });
+
   check(roles.includes("administrator") === (administers !== undefined), "NOT_PERMITTED", {
     reason: "an administrator needs bounds, and no other role has them",
   });
@@ -65,6 +67,7 @@ function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appoi
       reason: `only the company grants the role ${role}`,
     });
   }
+
   if (!roles.includes("approver")) return;
   check(ctx.get(participants, to) !== undefined, "NOT_PERMITTED", {
     reason: "a managed account cannot be an approver",
