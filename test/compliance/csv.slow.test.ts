@@ -145,5 +145,8 @@ test("every table and every paged list of the web app exports all of its rows, e
   expect(filesWith("web/src", /<table\b/, /<DownloadCsv\b/)).toEqual([]);
 
   const withoutExport = filesWith("web/src", /<(?:Paged|Pager)\b/, /<DownloadCsv\b|\ball(?:Rows|Designs)=/);
-  expect(withoutExport).toEqual(["designs/catalogue-page.tsx", "designs/participant-designs.tsx"]);
+  expect(withoutExport).toEqual([
+    "domains/designs/catalogue-page.tsx",
+    "domains/designs/participant-designs.tsx",
+  ]);
 });

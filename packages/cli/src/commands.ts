@@ -57,7 +57,7 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName | "design" | "production
   },
   integrations: async (program, { sessionOf }) => {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);
-    (await import("./units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);
+    (await import("./domains/units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);
   },
   key: async (program, { sessionOf }) => {
     (await import("./settings/key.ts")).addKeyCommands(program, sessionOf);

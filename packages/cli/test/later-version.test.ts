@@ -7,7 +7,7 @@ import { verifyAuthenticity } from "@touchmark/client/light";
 import { ID_BYTES, toId } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { requireGenuine } from "../src/units/authenticity-output.ts";
+import { requireGenuine } from "../src/domains/units/authenticity-output.ts";
 import { ACCOUNT, stubApi } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 

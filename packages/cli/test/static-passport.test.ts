@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { trustPoint } from "@touchmark/client/light";
 import { fromJson, isRejection } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { staticPassportHtml } from "../src/units/static-passport.ts";
+import { staticPassportHtml } from "../src/domains/units/static-passport.ts";
 
 test("neither the script nor the configuration can end its element, and the policy has the script's hash", () => {
   const attack = "</script><!--";

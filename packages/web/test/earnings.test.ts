@@ -7,7 +7,7 @@ import {
   monthsSince,
   sumsByDesign,
   totalsOverTime,
-} from "../src/payments/earnings-summary.ts";
+} from "../src/domains/payments/earnings-summary.ts";
 
 const dayOf = (date: string) => Date.parse(date) / DAY_MS;
 

@@ -13,7 +13,7 @@ function find(path: string, text: string): readonly string[] {
 }
 
 test.each([
-  ['import { page } from "../moulds/page.ts";', "packages/web/src/moulds/page.ts"],
+  ['import { page } from "../domains/moulds/page.ts";', "packages/web/src/domains/moulds/page.ts"],
   ['import type { Mould } from "@touchmark/state/moulds";', "@touchmark/state/moulds"],
   ['await import("@touchmark/tasks/moulds");', "@touchmark/tasks/moulds"],
   ['import {\n  lots,\n  mouldRepairs,\n} from "@touchmark/state";', "mouldRepairs"],
@@ -24,13 +24,13 @@ test.each([
 });
 
 test.each([
-  ["packages/web/src/moulds/a.ts", 0],
-  ["packages/web/src/casting/a.ts", 0],
+  ["packages/web/src/domains/moulds/a.ts", 0],
+  ["packages/web/src/domains/casting/a.ts", 0],
   ["packages/web/src/domains.ts", 0],
   ["packages/state/src/manifests.ts", 0],
   ["packages/state/test/refusals/all.ts", 0],
   ["packages/tasks/test/stories/moulds.integration.test.ts", 0],
-  ["packages/web/src/trade/a.ts", 1],
+  ["packages/web/src/domains/trade/a.ts", 1],
   ["packages/state/src/records/moulds.ts", 1],
   ["packages/state/src/records/all.ts", 1],
   ["packages/web/test/a.test.ts", 1],

@@ -33,6 +33,8 @@ import {
   tableText,
 } from "@touchmark/tasks/internal/reads";
 import { type Command, Option } from "commander";
+import { authenticityJson, authenticityLines } from "../domains/units/authenticity-output.ts";
+import { listPieces, PIECES_CURSOR } from "../domains/units/listed-pieces.ts";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { provenReader, withInvocation } from "../session/invocation.ts";
@@ -45,8 +47,6 @@ import { type Flag, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { inDomain } from "../terminal/hidden.ts";
 import { type JsonObject, objectOf, type Row } from "../terminal/output.ts";
-import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
-import { listPieces, PIECES_CURSOR } from "../units/listed-pieces.ts";
 import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
 

@@ -6,15 +6,15 @@ import type { OnceOutcome } from "@touchmark/client";
 import { type ChipChallenge, verifyAuthenticity } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import { isChipRefusal } from "@touchmark/tasks/internal";
-import { provenReader } from "../session/invocation.ts";
-import { outcomeRow, printOutcome } from "../session/outcomes.ts";
-import type { Session } from "../session/session.ts";
 import {
   authenticityJson,
   authenticityLines,
   requireGenuine,
   scopeLines,
-} from "../units/authenticity-output.ts";
+} from "../domains/units/authenticity-output.ts";
+import { provenReader } from "../session/invocation.ts";
+import { outcomeRow, printOutcome } from "../session/outcomes.ts";
+import type { Session } from "../session/session.ts";
 
 function challengeOf({ kind, code, height, isVerified, isResent }: OnceOutcome): ChipChallenge {
   // The earlier run may have scanned another item.

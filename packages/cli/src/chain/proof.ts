@@ -7,7 +7,7 @@ import {
   verifyProofFile,
 } from "@touchmark/client/light";
 import { parseEntryKey } from "@touchmark/client/text";
-import { printDisclosure } from "../channels/disclosure-output.ts";
+import { printDisclosure } from "../domains/channels/disclosure-output.ts";
 import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";

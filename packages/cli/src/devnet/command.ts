@@ -36,6 +36,7 @@ import {
   withOperatorApis,
 } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
+import { ThreadFormatter } from "../domains/units/thread-formatter.ts";
 import { DEVNET_DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
@@ -44,7 +45,6 @@ import { type GlobalOptions, Session, type SessionOf } from "../session/session.
 import { toCliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
 import { Output } from "../terminal/output.ts";
-import { ThreadFormatter } from "../units/thread-formatter.ts";
 import { demoReportPath, printWelcome, saveNetwork } from "./welcome.ts";
 
 const VALIDATORS_MAX = 31;

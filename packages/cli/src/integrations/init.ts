@@ -7,7 +7,7 @@ import { nativeSignerOf, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { performTask } from "@touchmark/tasks";
 import { appointServer, requestAppointment } from "@touchmark/tasks/internal/identity";
-import { printKeyRequest } from "../identity/key-request-output.ts";
+import { printKeyRequest } from "../domains/identity/key-request-output.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";

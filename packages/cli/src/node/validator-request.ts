@@ -1,5 +1,5 @@
 import { requestValidator } from "@touchmark/tasks/internal/governance";
-import { printKeyRequest } from "../identity/key-request-output.ts";
+import { printKeyRequest } from "../domains/identity/key-request-output.ts";
 import { command } from "../session/command.ts";
 
 export const addValidatorRequestCommand = command("node validator request <key-file>", {

@@ -5,7 +5,7 @@ import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchma
 import { validators } from "@touchmark/state";
 import { claimChannelValidator } from "@touchmark/tasks/internal/channels";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
-import { ChannelNode } from "../channels/channel-node.ts";
+import { ChannelNode } from "../domains/channels/channel-node.ts";
 import { command } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { savedChannelId } from "../session/saved-genesis.ts";

@@ -4,7 +4,7 @@ import { useLocation } from "preact-iso";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { Employers } from "../identity/staff-page.tsx";
+import { Employers } from "../domains/identity/staff-page.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Notice } from "../ui/notice.tsx";

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/tasks/internal/views";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { DAY_MS } from "../payments/earnings-summary.ts";
+import { DAY_MS } from "../domains/payments/earnings-summary.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { recordPath } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";

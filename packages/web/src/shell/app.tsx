@@ -2,7 +2,7 @@ import { Menu, X } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { LocationProvider, useLocation } from "preact-iso";
 import { AccountMenu } from "../account/account-menu.tsx";
-import { UnreadLink } from "../messages/unread-link.tsx";
+import { UnreadLink } from "../domains/messages/unread-link.tsx";
 import { isInChannel } from "../network/chains.ts";
 import { isAppOutdated, isConnected } from "../network/updates.ts";
 import { Notice } from "../ui/notice.tsx";

@@ -17,7 +17,7 @@ import {
 import { ShieldAlert, TriangleAlert } from "lucide-preact";
 import { useWorkplace } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { OverallProgress } from "../recalls/recall-progress.tsx";
+import { OverallProgress } from "../domains/recalls/recall-progress.tsx";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";

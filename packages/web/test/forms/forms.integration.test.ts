@@ -9,7 +9,7 @@ import { h } from "preact";
 import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts";
-import { ProposalPrompt } from "../../src/governance/proposal-prompt.tsx";
+import { ProposalPrompt } from "../../src/domains/governance/proposal-prompt.tsx";
 import { Navigation } from "../../src/shell/navigation.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";

@@ -1,0 +1,4 @@
+import { commands } from "../../session/command.ts";
+import { addInvoiceExportCommands } from "./invoice-export.ts";
+
+export const addCommands = commands(addInvoiceExportCommands);

@@ -1,0 +1,4 @@
+import { commands } from "../../session/command.ts";
+import { addDocumentCommands } from "./documents.ts";
+
+export const addCommands = commands(addDocumentCommands);

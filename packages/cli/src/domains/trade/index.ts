@@ -1,0 +1,4 @@
+import { commands } from "../../session/command.ts";
+import { addOrderTermsCommand } from "./order-terms.ts";
+
+export const addCommands = commands(addOrderTermsCommand);

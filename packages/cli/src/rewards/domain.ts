@@ -1,8 +1,0 @@
-import type { Domain } from "../session/domain.ts";
-
-export const rewardsDomain: Domain = {
-  name: "rewards",
-  isOptional: true,
-  topics: { finance: ["rewards"] },
-  nouns: ["finance reward"],
-};

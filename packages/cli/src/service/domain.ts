@@ -1,8 +1,0 @@
-import type { Domain } from "../session/domain.ts";
-
-export const serviceDomain: Domain = {
-  name: "service",
-  topLevel: [{ name: "service", position: 230, summary: "Maintenance, meters, warranties and recalls" }],
-  nouns: ["service", "service meter", "service warranty"],
-  load: () => import("./index.ts"),
-};

@@ -1,0 +1,65 @@
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Proposal, proposals } from "@touchmark/state";
+import type { Found, TaskClient } from "@touchmark/tasks";
+import { isPendingProposal, listProposals, PROPOSAL_STATUSES } from "@touchmark/tasks/internal/governance";
+import { Landmark } from "lucide-preact";
+import type { List } from "../../lists/list.ts";
+import { useCached } from "../../records/cache.ts";
+import { Name, ParticipantLink } from "../../records/links.tsx";
+import { statusBadge } from "../../ui/badge.tsx";
+import { Time } from "../../ui/time.tsx";
+import { proposalTitle } from "./proposal-labels.tsx";
+
+type Row = Found<"prop", Proposal>;
+
+/** The title comes from the proven record, so a node cannot disguise a proposal. */
+async function provenTitle(client: TaskClient, { id }: Pick<Row, "id">): Promise<string> {
+  return await proposalTitle(client, (await client.require(proposals, id)).action);
+}
+
+function ProposalLink({ id }: Pick<Row, "id">) {
+  const text = idToText("prop", id);
+  const title = useCached(`proposal ${text}`, (client) => provenTitle(client, { id }));
+  return (
+    <a href={`/governance/${text}`}>
+      <Name load={title} fallback={shortId("prop", id)} />
+    </a>
+  );
+}
+
+function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row, "record">) {
+  const pending = status === "OPEN" ? (["Closes", closesAt] as const) : (["Executes", executesAt] as const);
+  const [label, time = openedAt] = status === "OPEN" || status === "PASSED" ? pending : ["Opened"];
+  return (
+    <span class="muted">
+      {label} <Time value={time} relative />
+    </span>
+  );
+}
+
+const ProposalBadge = statusBadge(PROPOSAL_STATUSES);
+const rank = (it: Row) => Number(!isPendingProposal(it.record));
+
+export const PROPOSALS: List<"prop", Proposal> = {
+  entity: proposals,
+  title: "Proposals",
+  source: {
+    read: async (client) => (await listProposals(client)).toSorted((a, b) => rank(a) - rank(b)),
+    order: "Pending first",
+    nameOf: provenTitle,
+  },
+  searchHint: "Title",
+  badges: PROPOSAL_STATUSES,
+  columns: [
+    { header: "Proposal", cell: (it) => <ProposalLink id={it.id} /> },
+    { header: "Proposed by", wideOnly: true, cell: (it) => <ParticipantLink id={it.record.proposer} /> },
+    { header: "Timing", wideOnly: true, cell: (it) => <Timing record={it.record} /> },
+    { header: "Status", number: true, cell: (it) => <ProposalBadge status={it.record.status} /> },
+  ],
+  empty: {
+    icon: Landmark,
+    title: "No proposals yet",
+    text: "When a validator's operator proposes a change, you can follow the vote here.",
+  },
+};

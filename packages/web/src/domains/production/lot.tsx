@@ -1,0 +1,116 @@
+import { listBatchHistory } from "@touchmark/api";
+import { type Id, idToText, toId } from "@touchmark/core";
+import * as tasks from "@touchmark/tasks/production";
+import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
+import { useState } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { useRead } from "../../account/reads.tsx";
+import type { Describe } from "../../declarations/record-view.ts";
+import { valueOfLoad } from "../../network/use-load.ts";
+import { factsOf, outputView } from "../../reads/read-view.tsx";
+import { DesignTitle } from "../../records/links.tsx";
+import { isMe } from "../../records/own-records.tsx";
+import { LockedPartnerNames } from "../../records/partner-names.tsx";
+import { TaskButton } from "../../tasks/task-controls.tsx";
+import { ButtonLink } from "../../ui/button.tsx";
+import { Time } from "../../ui/time.tsx";
+import { History, type MergedHistory } from "../../views/history.tsx";
+import { Certificates, Certify } from "../certification/certificate.tsx";
+import { QualityBadge } from "../units/labels.tsx";
+import { BatchStatus, LotStatus } from "./lot-status.tsx";
+
+const BATCH_TASKS = [
+  [tasks.quarantineLot, "OPEN"],
+  [tasks.releaseLot, "QUARANTINED"],
+] as const;
+
+/** Reads the lot again once the user has unlocked the name of its outside supplier. */
+function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.showLot>> }) {
+  const [isUnlocked, setUnlocked] = useState(false);
+  const load = useRead(
+    async (client) => (isUnlocked ? await tasks.showLot(client, { lot: page.id }) : undefined),
+    [isUnlocked],
+  );
+  const shown = valueOfLoad(load) ?? page;
+  return (
+    <>
+      {outputView(tasks.showLot, shown, "boughtFrom")}
+      {shown.receipts?.isLocked && <LockedPartnerNames onUnlock={() => setUnlocked(true)} />}
+    </>
+  );
+}
+
+function RecallButton({ lot }: { readonly lot: string }) {
+  const { route } = useLocation();
+  return <TaskButton task={recallAffected} fixed={{ goods: lot }} onDone={() => route(`/trace/${lot}`)} />;
+}
+
+function batchHistory(owner: Id<"acct">, lot: Id<"lot">): MergedHistory {
+  return {
+    async read({ api }, query) {
+      const page = await api.call(listBatchHistory, { owner, lot, ...query });
+      const note = page.hasAllLots
+        ? "It covers all lots of the batch."
+        : "It covers only this lot, because the batch has too many.";
+      return { ...page, note };
+    },
+    recordOf: ({ lot: named }: Readonly<Record<string, unknown>>) =>
+      named instanceof Uint8Array ? idToText("lot", toId("lot", named)) : undefined,
+  };
+}
+
+export const describe: Describe<"lot"> = async (client, id, me) => {
+  const page = await tasks.showLot(client, { lot: id });
+  const { stock, lot, batch } = page;
+  const firstLot = stock?.batch ?? id;
+  const isMine = isMe(me, stock?.owner);
+  const others = page.whole?.stock ?? [];
+  // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
+  const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
+    const other = stock?.status === status ? undefined : others.find((it) => it.record.status === status);
+    return other && isMine ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />] : [];
+  });
+  return {
+    ...(batch?.number && stock && (page.inStock ?? stock).left > 0 && { name: `Batch ${batch.number}` }),
+    status: page.whole ? (
+      <BatchStatus stock={others} />
+    ) : stock ? (
+      <LotStatus id={id} record={stock} />
+    ) : (
+      batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />
+    ),
+    description: batch && <DesignTitle version={batch.version} />,
+    hasTrace: me !== undefined,
+    actions: (
+      <>
+        {batchTasks}
+        {isMine && <RecallButton lot={idToText("lot", id)} />}
+        <Certify kind="lot" subject={idToText("lot", id)} />
+        {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
+      </>
+    ),
+    primaryTasks: [tasks.decideLot],
+    frequentTasks: [tasks.releaseLot, tasks.quarantineLot],
+    hiddenTasks: isMine ? [createRecall] : [],
+    hasOwnNumber: Boolean(batch?.number),
+    hasFactsFirst: true,
+    // The history must cover the same lots as the totals beside it.
+    history: stock && page.totals && (
+      <History id={idToText("lot", id)} merged={batchHistory(stock.owner, id)} />
+    ),
+    facts: [
+      ...factsOf(tasks.showLot.outputs, page, ["status"]),
+      ["Inspection", batch && <QualityBadge status={batch.verdict} />],
+      ["Produced", <Time value={lot.producedAt} isDate />],
+      ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
+    ],
+    main: (
+      <>
+        {outputView(tasks.showLot, page, "madeFrom")}
+        <BoughtFrom page={page} />
+        {outputView(tasks.showLot, page, "lotsInStock")}
+        <Certificates ids={lot.certificates} />
+      </>
+    ),
+  };
+};

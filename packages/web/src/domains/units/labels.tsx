@@ -1,0 +1,71 @@
+/** How machines, jobs, inspections and seals appear. */
+
+import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
+import type { Found, UnitSeal } from "@touchmark/tasks/internal";
+import { JOB_STATUSES } from "@touchmark/tasks/internal/production";
+import { valueOfLoad } from "../../network/use-load.ts";
+import { useCached } from "../../records/cache.ts";
+import { Money } from "../../records/money.tsx";
+import { WarningBadges } from "../../records/warnings.tsx";
+import { statusBadge } from "../../ui/badge.tsx";
+import { LoadingText } from "../../ui/states.tsx";
+
+export const JobBadge = statusBadge(JOB_STATUSES);
+
+export const QualityBadge = statusBadge<PublicUnit["quality"]>({
+  NONE: ["Not inspected", "neutral"],
+  PASS: ["Passed", "success"],
+  FAIL: ["Failed", "danger"],
+  CONCESSION: ["Deviation accepted", "warning"],
+});
+
+export const SealBadge = statusBadge<UnitSeal["record"]["status"]>({
+  PROVISIONED: ["Blank", "info"],
+  BOUND: ["Not activated", "warning"],
+  ACTIVE: ["Active", "success"],
+  SUSPENDED: ["Suspended", "warning"],
+  SUSPECT: ["Suspected clone", "danger"],
+  TAMPERED: ["Tampered", "danger"],
+  RETIRED: ["Retired", "neutral"],
+});
+
+export function JobMachine({ job: { machine } }: { readonly job: Job }) {
+  return machine === undefined ? <>None: declared by the maker</> : <MachineName id={machine} />;
+}
+
+function MachineName({ id }: { readonly id: Id<"mach"> }) {
+  const machine = useCached(`machine ${idToText("mach", id)}`, (client) => client.get(publicMachines, id));
+  if (machine.status === "loading") return <LoadingText />;
+  return <bdi>{valueOfLoad(machine)?.serial ?? shortId("mach", id)}</bdi>;
+}
+
+export function machineOption({ id, record }: Found<"mach", Machine>) {
+  return { value: idToText("mach", id), label: `${record.serial} (${record.model})` };
+}
+
+export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
+  return (
+    <span>
+      <a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
+        <bdi>{serial}</bdi>
+      </a>
+      <WarningBadges of={idToText("unit", unit)} />
+    </span>
+  );
+}
+
+/** The unit in which people write values near this one, such as "mm" for a length stored in micrometres. */
+export function familiarUnit(value: number, unit: string): string {
+  try {
+    return parseMeasurement(formatMeasurement(value, unit)).unit;
+  } catch {
+    // A designer can name any unit, also one that cannot be typed.
+    return unit;
+  }
+}
+
+export function OfferPrice({ price }: { readonly price: { amount: number; currency: string } | undefined }) {
+  return price === undefined ? <>Free</> : <Money {...price} />;
+}

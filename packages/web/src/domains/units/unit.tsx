@@ -1,0 +1,57 @@
+import { ignoreDenial } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { designVersions, unitCertificates, units } from "@touchmark/state";
+import { namedUnits } from "@touchmark/tasks/internal";
+import type { Describe } from "../../declarations/record-view.ts";
+import { DesignLink, DesignTitle, ParticipantLink } from "../../records/links.tsx";
+import { isMe } from "../../records/own-records.tsx";
+import { NamedLink } from "../../records/record-link.tsx";
+import { Badge } from "../../ui/badge.tsx";
+import { ButtonLink } from "../../ui/button.tsx";
+import { Card } from "../../ui/card.tsx";
+import { lines } from "../../ui/details.tsx";
+import { Time } from "../../ui/time.tsx";
+import { Certificates, Certify } from "../certification/certificate.tsx";
+import { QualityBadge } from "./labels.tsx";
+import { HeldUnit, readHeldUnit } from "./unit-card.tsx";
+
+export const describe: Describe<"unit"> = async (client, id, me) => {
+  const record = await client.get(units, id).catch(ignoreDenial);
+  const unit = record ?? (await client.require(namedUnits, id));
+  const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
+  const passes = (await client.get(unitCertificates, id)) ?? [];
+  const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
+  const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
+  return {
+    status: unit.flag === "none" ? undefined : <Badge tone="danger">Reported {unit.flag}</Badge>,
+    description: <DesignTitle version={unit.version} />,
+    hasTrace: me !== undefined,
+    actions: (
+      <>
+        <Certify kind="unit" subject={idToText("unit", id)} />
+        {!isHeld && <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>}
+      </>
+    ),
+    hasFactsFirst: !isHeld,
+    facts: [
+      ["Serial number", <bdi>{unit.serial}</bdi>],
+      [version?.part ? "Part" : "Design", <DesignLink version={unit.version} />],
+      ["Batch", unit.batch && <NamedLink id={idToText("lot", unit.batch)} />],
+      ["Maker", !isHeld && <ParticipantLink id={unit.maker} />],
+      ["Inspection", !isHeld && <QualityBadge status={unit.quality} />],
+      ["Made", <Time value={unit.madeOn} isDate />],
+      ["Installed in", record?.parent && <NamedLink id={idToText("unit", record.parent)} />],
+      ["Parts", lines(parts.map((it) => <NamedLink id={it} />))],
+    ],
+    main: (
+      <>
+        {isHeld && record && me && (
+          <Card>
+            <HeldUnit {...(await readHeldUnit(client, { unit: { id, record }, me }))} />
+          </Card>
+        )}
+        <Certificates ids={passes} />
+      </>
+    ),
+  };
+};
