@@ -3,8 +3,8 @@
  * expression, a template or JSX text starts, so the parser of rolldown supplies all literals.
  */
 import { parseSync, Visitor } from "rolldown/utils";
-import { SyntaxKind } from "typescript/unstable/ast";
-import { createScanner, type Scanner } from "typescript/unstable/ast/scanner";
+import { SyntaxKind } from "typescript/ast";
+import { createScanner, type Scanner } from "typescript/ast/scanner";
 import type { TreeFile } from "./tree.ts";
 
 export interface Token {

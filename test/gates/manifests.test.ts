@@ -17,7 +17,7 @@ describe("package manifests", () => {
     [CLI, { name: "@touchmark/cli", dependencies: { "@touchmark/client": "workspace:*", a: "1.2.3" } }],
     ["packages/core/package.json", { name: "@touchmark/core", devDependencies: { a: "^1.0.0-rc.1" } }],
     ["bench/package.json", { name: "@touchmark/bench", dependencies: { "@touchmark/node": "workspace:*" } }],
-    ["package.json", { name: "touchmark", devDependencies: { node: "24.21.0" } }],
+    ["package.json", { name: "touchmark", devDependencies: { node: "26.15.1" } }],
   ])("%s is accepted: %j", (path, manifest) => {
     expect(find(path, manifest)).toEqual([]);
   });

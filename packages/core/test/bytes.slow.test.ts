@@ -1,5 +1,5 @@
 import * as core from "@touchmark/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 

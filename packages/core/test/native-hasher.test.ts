@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { bytesToHex, DIGEST_BYTES, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadPairHash } from "../native/hasher.ts";
 

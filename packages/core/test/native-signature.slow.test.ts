@@ -14,7 +14,7 @@ import {
   nativeVerifier,
   nodeEd25519Verifier,
 } from "@touchmark/core/native";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PARSED_KEYS_MAX, ParsedKeys } from "../native/verifier.ts";
 

@@ -16,7 +16,7 @@ import {
   secretKeyFromSeed,
   toSecretKey,
 } from "@touchmark/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 const ORDER = p256.Point.Fn.ORDER;

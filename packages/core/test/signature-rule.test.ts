@@ -13,7 +13,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeVerifier, nodeEd25519Verifier } from "@touchmark/core/native";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 /** One test per signature rule. The compliance suite in test/vectors covers thousands of further cases. */

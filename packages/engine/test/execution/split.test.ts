@@ -1,6 +1,6 @@
 import { Amount } from "@touchmark/core";
 import { split } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 function amounts(amount: number, ...weights: readonly number[]): readonly number[] {

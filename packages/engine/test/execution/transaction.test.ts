@@ -22,7 +22,7 @@ import {
   transactionPrefix,
   validUntilOf,
 } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { keyOf, signerOf } from "../support/parties.ts";
 import { testLedger } from "../support/test-domain.ts";

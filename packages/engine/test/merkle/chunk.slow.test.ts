@@ -12,7 +12,7 @@ import {
   toValueHash,
   verifyChunk,
 } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { referenceChunks } from "./reference-chunks.ts";

@@ -13,7 +13,7 @@ import {
   toValueHash,
   verifyProof,
 } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { modelProof, modelProofBytes } from "./model.ts";

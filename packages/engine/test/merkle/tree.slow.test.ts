@@ -1,7 +1,7 @@
 import { Prng, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChangeList, EMPTY_ROOT, StateTree } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { modelRoot } from "./model.ts";

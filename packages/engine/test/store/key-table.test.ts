@@ -1,5 +1,5 @@
 import { bytesToHex, integer, Writer } from "@touchmark/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type HashSecret, KeyBytes, KeyCache, KeyTable } from "../../src/store/key-table.ts";
 

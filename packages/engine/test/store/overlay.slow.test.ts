@@ -1,6 +1,6 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
 import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { Overlay } from "../../src/store/overlay.ts";
 

@@ -1,5 +1,6 @@
 /** The server's side of an import. A worker reads the file and the ledger, and the server only signs and stores. */
 import type { Outcome, RunEntries, RunOutbox } from "@touchmark/client";
+import type { TrustPoint } from "@touchmark/client/light";
 import type { AnyTask } from "@touchmark/tasks";
 import type { TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
@@ -18,7 +19,8 @@ export function isImport({ name }: AnyTask): boolean {
 /** The request, and the parts of its client that can be sent to another process. */
 async function jobOf(client: TaskClient, { task, caller, body }: TaskCall) {
   const { apis, for: company, dryRun, preview, capsCost, idempotencyKey, timeoutMs } = client.options;
-  const { store, readCheckpoint: _, ...trusted } = client.options.trusted;
+  const { store, readCheckpoint: _, ...plainFields } = client.options.trusted;
+  const trusted: Omit<TrustPoint, "store" | "readCheckpoint"> = plainFields;
   const signer = await client.signer();
   return {
     task: task.name,

@@ -18,6 +18,7 @@ const CHUNK_BYTES = 2 ** 16;
 function readerOf(source: FileSource): Reader<FileSource> {
   return {
     size: source.size,
+    init: () => undefined,
     get readable() {
       return source.stream(0);
     },

@@ -6,7 +6,7 @@ import {
   type Receipt,
   ZERO_SECRET,
 } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { codeOf, TestChain } from "../../support/chain.ts";
 import { SECRET } from "../../support/genesis.ts";

@@ -1,6 +1,6 @@
 import { addNanos, Duration, type Id, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
