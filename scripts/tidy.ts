@@ -8,7 +8,7 @@ const HELP = `Usage: pnpm tidy
 
 Checks the project rules that the compiler and the linter do not cover: dependencies between
 packages, import cycles between directories, the dependencies of domains, purity, banned words,
-unused exports, file length, and citations of spec rules. The rules are in scripts/tidy/.
+unused exports, directory size, and citations of spec rules. The rules are in scripts/tidy/.
 Exits with 1 if there are findings.
 `;
 

@@ -1,10 +1,9 @@
 /** Checks that imports follow the allowed dependencies between packages. */
 
-import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { checkLayers, isInChainLayer, LAYERED_PACKAGES } from "./layers.ts";
 import { type Token, tokensOf } from "./tokens.ts";
-import { type Finding, isDirective, isJavaScript, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
+import { type Finding, isJavaScript, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
 const ALL_ENTRIES = [...LAYERED_PACKAGES, "core/native", "simulator/native", "light/native", "client/native"];
 
@@ -95,19 +94,9 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["scripts", ["core", "consensus", "simulator", "simulator/native", "state", "api", "services"]],
 ]);
 
-/** Packages that run in browsers and in the simulator. They must not use Node APIs. */
-export const PURE_PACKAGES: ReadonlySet<string> = new Set([
-  "core",
-  "consensus",
-  "simulator",
-  "engine",
-  "state",
-]);
 /** Only this entry of a pure package may use functions such as `Math.log10`, so validators must not depend on it. */
 const REPORT_ENTRY = "@touchmark/core/report";
 const REPLICATED_PACKAGES = ["consensus", "engine", "state"];
-/** Libraries with native code. Among the pure packages, only `core/native` may import them. */
-const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 
 interface Importer {
   /** Relative imports must stay inside this directory. */
@@ -206,8 +195,6 @@ const SYNCHRONOUS_LOADER = "packages/client/native/module-loader.ts";
 
 function checkTokens(path: string, tokens: readonly Token[]): readonly Problem[] {
   return tokens.flatMap(({ kind, value, line }, at): Problem[] => {
-    if (kind === "comment" && isDirective(value))
-      return [{ line, message: "a triple-slash directive is not allowed: use import" }];
     // A method called `require` is fine, unless it loads a module by name.
     const isCall = value === "require" && tokens[at + 1]?.value === "(";
     const isLoad = isCall && (tokens[at - 1]?.value !== "." || tokens[at + 2]?.kind === "text");
@@ -334,11 +321,7 @@ function checkImport(
   if (isUrl || RELATIVE.test(specifier)) return checkRelativeImport(tree, path, from, specifier);
   if (specifier.split("/").includes("..")) return `${specifier} leaves its package: remove the ".."`;
   if (specifier.startsWith("@touchmark/")) return checkPackageImport(tree, from, specifier);
-  if (!PURE_PACKAGES.has(from.name) || from.isTest) return undefined;
-  if (isBuiltin(specifier)) return `${from.name} is pure and cannot import the Node module ${specifier}`;
-  return NATIVE_LIBRARIES.test(specifier)
-    ? `${specifier} contains native code and belongs in core/native`
-    : undefined;
+  return undefined;
 }
 
 function checkSource(tree: Tree, file: TreeFile, from: Importer): readonly Problem[] {

@@ -1,17 +1,13 @@
-import { PURE_PACKAGES } from "./imports.ts";
+/**
+ * Pure packages must compute the same result on every host. The compiler hides platform types from them. The
+ * linter denies platform globals, Node modules and engine-dependent properties. This rule covers the remaining
+ * gaps: `declare` statements, `async` code and the `**` operator.
+ */
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
-/**
- * Pure packages must compute the same result on every host. The compiler hides platform types from them and
- * the linter denies platform globals. This rule covers the remaining gaps: `declare` statements,
- * engine-dependent properties, `async` code and the `**` operator.
- */
-const IMPURE_NAMES: readonly (readonly [name: RegExp, reason: string])[] = [
-  [/^(?:localeCompare|toLocale\w*)$/, "depends on the locale: compare by code unit or by bytes"],
-  [/^(?:stack|stackTraceLimit|captureStackTrace)$/, "differs between engines: use an error code and details"],
-  [/^constructor$/, "gives access to Function, which evaluates strings as code"],
-];
+/** Packages that run in browsers and in the simulator. They must not use Node APIs. */
+const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "engine", "state"]);
 const DECLARATION_KEYWORDS: ReadonlySet<string> = new Set([
   "abstract",
   "async",
@@ -39,16 +35,6 @@ function isUniqueSymbol(code: readonly Token[], at: number): boolean {
   return words.join(" ") === ": unique symbol";
 }
 
-/** Matches the name in member access, computed access and destructuring. */
-function checkName(code: readonly Token[], at: number): string | undefined {
-  const { kind, value = "" } = code[at] ?? {};
-  if (kind !== "word" && kind !== "text") return undefined;
-  const isMethod = kind === "word" && code[at - 1]?.value !== "." && code[at + 1]?.value === "(";
-  if (value === "constructor" && isMethod) return undefined;
-  const impure = IMPURE_NAMES.find(([name]) => name.test(value));
-  return impure && `${value} ${impure[1]}`;
-}
-
 function checkPower(code: readonly Token[], at: number): string | undefined {
   const isPower = code[at]?.kind === "mark" && /^\*\*=?$/.test(code[at].value);
   return isPower ? "engines may approximate powers: multiply, or shift a bigint" : undefined;
@@ -70,7 +56,7 @@ function checkFile(file: TreeFile): readonly Finding[] {
   const { path } = file;
   const code = tokensOf(file).filter((token) => token.kind !== "comment");
   return code.flatMap(({ line }, at) => {
-    const message = checkKeyword(code, at) ?? checkName(code, at) ?? checkPower(code, at);
+    const message = checkKeyword(code, at) ?? checkPower(code, at);
     return message === undefined ? [] : [{ path, line, rule: "purity", message }];
   });
 }

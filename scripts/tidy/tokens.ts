@@ -60,7 +60,7 @@ function tokenize(text: string, path: string): readonly Token[] {
   const literals = literalsOf(text, path);
   const scanner = createScanner(false, undefined, text);
   const tokens: Token[] = [];
-  for (let at = 0, line = 1; at < text.length; ) {
+  for (let at = 0, line = 1; at < text.length;) {
     const { end, token } = literals.get(at) ?? scan(scanner, at);
     if (token !== undefined) tokens.push({ kind: token.kind, value: token.value, line });
     for (; at < end; at++) if (text[at] === "\n") line++;

@@ -28,11 +28,6 @@ export function isJavaScript(path: string): boolean {
   return /\.[cm]?jsx?$/.test(path);
 }
 
-/** Whether the comment is a triple-slash compiler directive. */
-export function isDirective(comment: string): boolean {
-  return /^\/\/\/\s*</.test(comment);
-}
-
 /** Whether the file is a test or a test helper. */
 export function isTest(path: string): boolean {
   return /^(?:test|packages\/[^/]+\/test)\//.test(path);

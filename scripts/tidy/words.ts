@@ -78,13 +78,6 @@ const BYPASSES: readonly BannedWord[] = [
     appliesTo: isConsensusOrState,
   },
   {
-    name: "lint-suppression",
-    // Biome's syntax is `biome-ignore lint/group/rule: reason`.
-    pattern: /biome-(?:ignore)(?!(?:-all|-start|-end)? (?:lint|format|assist|syntax)[\w/]*: \w)/,
-    advice: "fix the code, or give the rule name and a reason",
-    appliesTo: isConsensusOrState,
-  },
-  {
     name: "focus",
     // Matches calls, chained calls, options and computed member names.
     pattern:

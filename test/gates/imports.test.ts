@@ -75,12 +75,10 @@ describe("imports between packages", () => {
     ["packages/cli/src/a.ts", "@touchmark/client/light"],
     ["packages/cli/src/a.ts", "@touchmark/client"],
     ["packages/core/native/a.ts", "../src/index.ts"],
-    ["packages/core/native/a.ts", "sodium-native"],
     ["packages/core/src/codec/a.ts", "../bytes.ts"],
     ["packages/core/src/a.ts", "@noble/hashes/sha2.js"],
     ["packages/consensus/test/a.test.ts", "../src/index.ts"],
     ["packages/consensus/test/a.test.ts", "@touchmark/core/native"],
-    ["packages/consensus/test/a.test.ts", "node:fs"],
     ["bench/micro/a.ts", "@touchmark/core/native"],
     ["test/e2e/a.test.ts", "@touchmark/node"],
     ["test/gates/a.test.ts", "../../scripts/tidy/imports.ts"],
@@ -111,10 +109,6 @@ describe("imports between packages", () => {
     ["packages/node/src/a.ts", "../../../test/support/a.ts", "leaves packages/node"],
     ["packages/node/test/a.test.ts", "../../../test/e2e/a.ts", "leaves packages/node"],
     ["packages/core/src/a.ts", "../native/index.ts", "cannot import core/native"],
-    ["packages/core/src/a.ts", "node:fs", "core is pure and cannot import the Node module node:fs"],
-    ["packages/state/src/a.ts", "crypto", "state is pure and cannot import the Node module crypto"],
-    ["packages/core/src/a.ts", "sodium-native", "belongs in core/native"],
-    ["packages/core/src/a.ts", "@chainsafe/hashtree", "belongs in core/native"],
     ["packages/new/src/a.ts", "@touchmark/core", "packages/new is not a known package"],
   ])("%s may not import %s", (path, specifier, message) => {
     expect(find(path, `import { a } from "${specifier}";\n`)).toEqual([expect.stringContaining(message)]);
@@ -213,8 +207,6 @@ describe("imports between packages", () => {
     ['import "commander/node_modules/@touchmark/node";', "node_modules"],
     ['import "pino/../../../state/src/index.ts";', "leaves its package"],
     ['import "@touchmark/state/../../node/src/index.ts";', "leaves its package"],
-    ['/// <reference path="../../node/src/index.ts" />', "triple-slash directive"],
-    ["///<reference types='node'/>", "triple-slash directive"],
     ["const a = {} / 2; require('a'); const b = 1 / 2;", "CommonJS"],
   ])("reports an import that cannot be checked: %s", (text, message) => {
     expect(find("packages/cli/src/a.ts", text)).toEqual([expect.stringContaining(message)]);

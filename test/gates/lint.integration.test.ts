@@ -47,6 +47,11 @@ const IMPURE: readonly (readonly [text: string, finding: string])[] = [
   ["new TextEncoder()", "global variable TextEncoder"],
   ["new TextDecoder()", "global variable TextDecoder"],
   ['new Worker("a")', "global variable Worker"],
+  ['"a".localeCompare("b")', "depends on the locale"],
+  ['new Error("a").stack', "differs between engines"],
+  ['(() => 1)["constructor"]', "access to Function"],
+  ['import("node:fs/promises")', "must not import Node modules"],
+  ['import("sodium-native")', "belongs in core/native"],
   ["[2, 1].sort()", "Compare function missing"],
 ];
 
@@ -79,8 +84,17 @@ describe("lint rules for all packages", () => {
     ["noConsole", "console.log(1)"],
     ["noDefaultExport", "1;\nexport default planted"],
     ["useNodejsImportProtocol", '1;\nexport * from "fs"'],
+    ["noExcessiveLinesPerFile", `[${"\n  1,".repeat(800)}\n]`],
     ["noExcessiveLinesPerFunction", `() => {${"\n  planted();".repeat(121)}\n}`],
   ])("%s", (rule, text) => {
     expect(lint({ "packages/node/src/planted.ts": text })).toContainEqual(expect.stringContaining(rule));
   });
+});
+
+test("source files must not import each other, even for types", () => {
+  const findings = lint({
+    "packages/node/src/a.ts": '1;\nimport type { B } from "./b.ts";\nexport type A = B[]',
+    "packages/node/src/b.ts": '1;\nimport type { A } from "./a.ts";\nexport type B = A[]',
+  });
+  expect(findings).toContainEqual(expect.stringContaining("noImportCycles"));
 });

@@ -23,16 +23,6 @@ describe("purity check", () => {
     ["await later;", "synchronous"],
     ["const root = 2 ** 0.5;", "powers"],
     ["value **= 2;", "powers"],
-    ['a.localeCompare("b");', "localeCompare"],
-    ["value.toLocaleString();", "toLocaleString"],
-    ['value["toLocaleString"]();', "toLocaleString"],
-    ["value[`toLocaleUpperCase`]();", "toLocaleUpperCase"],
-    ["const { toLocaleString } = value;", "toLocaleString"],
-    ["new Error().stack;", "stack"],
-    ["const { stack } = error;", "stack"],
-    ["Error.captureStackTrace(error);", "captureStackTrace"],
-    ['(() => 1).constructor("return 1")();', "constructor"],
-    ['(() => 1)["constructor"]("return 1")();', "constructor"],
   ])("reports %s", (text, message) => {
     for (const name of ["core", "consensus", "engine", "state"]) {
       expect(find(`packages/${name}/src/a.ts`, `${text}\n`)).toEqual([expect.stringContaining(message)]);

@@ -1,20 +1,14 @@
 import { expect, test } from "vitest";
-import { checkSizes, LINES_MAX } from "../../scripts/tidy/sizes.ts";
+import { checkSizes } from "../../scripts/tidy/sizes.ts";
 import { messagesOf, treeOf } from "./fixtures.ts";
 
-function find(path: string, lines: number): readonly string[] {
-  return messagesOf(checkSizes(treeOf({ [path]: "x\n".repeat(lines) })));
+function find(directory: string, count: number): readonly string[] {
+  const files = Array.from({ length: count }, (_, index) => [`${directory}/file-${index}.ts`, ""]);
+  return messagesOf(checkSizes(treeOf(Object.fromEntries(files))));
 }
 
-test("a source file at the line limit is accepted", () => {
-  expect(find("packages/core/src/long.ts", LINES_MAX)).toEqual([]);
-});
-
-test("a source file over the line limit is reported", () => {
-  expect(find("packages/core/src/long.ts", LINES_MAX + 1)).toEqual([expect.stringContaining("801 lines")]);
-});
-
-test("tests and documents have no line limit", () => {
-  expect(find("packages/core/test/long.test.ts", LINES_MAX + 1)).toEqual([]);
-  expect(find("docs/spec/wire.md", LINES_MAX + 1)).toEqual([]);
+test("a source directory may have 35 files, and a test directory any number", () => {
+  expect(find("packages/core/src", 35)).toEqual([]);
+  expect(find("packages/core/src", 36)).toEqual([expect.stringContaining("has 36 files")]);
+  expect(find("packages/core/test", 36)).toEqual([]);
 });

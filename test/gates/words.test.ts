@@ -18,7 +18,6 @@ test.each([
   ["stub", SOURCE, 'throw new Error("Not implemented");'],
   ["vague", SOURCE, "// a placeholder"],
   ["type-suppression", SOURCE, "const a = b as unknown as string;"],
-  ["lint-suppression", SOURCE, joined("// biome-", "ignore lint/style/noEnum")],
   ["focus", "packages/consensus/test/a.test.ts", joined("describe.sk", 'ip("a", () => {});')],
 ])("%s is reported in %s", (name, path, line) => {
   expect(find(path, `first line\n${line}\n`)).toEqual([expect.stringContaining(`${path}:2 ${name}: `)]);
@@ -27,7 +26,6 @@ test.each([
 test.each([
   ["packages/web/src/a.ts", "// a placeholder"],
   ["docs/guide/a.md", "See https://example.org/home/ and src/tmp/a.ts."],
-  [SOURCE, joined("// biome-", "ignore lint/nursery/noUnsafeTypeAssertion: checked above")],
 ])("nothing is reported in %s for: %s", (path, line) => {
   expect(find(path, `${line}\n`)).toEqual([]);
 });

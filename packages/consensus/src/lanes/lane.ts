@@ -1,5 +1,5 @@
 import { assert, bytesToKey, type Digest, equalBytes, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
-import type { SightedBatch } from "../order/point.ts";
+import type { SightedBatch } from "../order/step.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, LaneBatch, Tip } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";

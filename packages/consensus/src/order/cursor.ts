@@ -2,18 +2,14 @@
  * Applies and undoes cuts on the single copy of the ordering state. A "point" is the state after one cut, a
  * "step" is the change that one cut makes, and an "entry" is the state of one transaction.
  */
-import { must, type Nanos } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import type { OrderRules } from "../protocol/rules.ts";
-import type { Point, SightedBatch } from "./point.ts";
-import {
-  type Entries,
-  type Entry,
-  LANE_IDS_MAX,
-  NONE,
-  type OrderLane,
-  type SightingPool,
-} from "./sighting-pool.ts";
+import type { Point } from "./point.ts";
+import { LANE_IDS_MAX, type SightingPool } from "./sighting-pool.ts";
+import type { SightedBatch } from "./step.ts";
+import { type Departure, type LaneStep, Step } from "./step.ts";
 import type { TransactionRecord } from "./transaction-table.ts";
+import { type Entries, type Entry, NONE } from "./transaction-table.ts";
 
 /** The state of one `enter` call. */
 interface Pass {
@@ -21,37 +17,6 @@ interface Pass {
   readonly ignoredUpTo: bigint;
   readonly visit: number;
   readonly sighted: Entry[];
-}
-
-/** The batches that a cut adds to one lane. `added` counts the sightings stored from them. */
-export interface LaneStep {
-  readonly lane: OrderLane;
-  readonly batches: readonly SightedBatch[];
-  added: number;
-}
-
-/** A transaction that leaves the pending set, because it is ordered or can never be ordered. */
-export interface Departure {
-  readonly entry: Entry;
-  /** Its `validUntil`, if the block contains it. */
-  readonly orderedUntil: Nanos | undefined;
-  /** The entry's previous values, for undoing the step. */
-  newest: number;
-  orderedBefore: Nanos | undefined;
-}
-
-/** The reversible changes that one cut makes to the order state. */
-export class Step {
-  readonly parentHorizon: bigint;
-  readonly lanes: readonly LaneStep[];
-  departures: readonly Departure[] = [];
-  /** While the step is undone, keeps the entries of its sightings from being freed. */
-  parked: Entry[] = [];
-
-  constructor(parentHorizon: bigint, lanes: readonly LaneStep[]) {
-    this.parentHorizon = parentHorizon;
-    this.lanes = lanes;
-  }
 }
 
 /**

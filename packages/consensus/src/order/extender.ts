@@ -5,7 +5,7 @@
 import { assert, type Duration, must, Nanos } from "@touchmark/core";
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { OrderRules } from "../protocol/rules.ts";
-import type { Cursor, Departure, Step } from "./cursor.ts";
+import type { Cursor } from "./cursor.ts";
 import {
   type CutAdvance,
   countsDifferently,
@@ -16,7 +16,9 @@ import {
   type PointResult,
 } from "./point.ts";
 import { type Ranked, type Ranking, sortByTimestamp } from "./ranking.ts";
-import { type Entry, LANE_IDS_MAX, NONE } from "./sighting-pool.ts";
+import { LANE_IDS_MAX } from "./sighting-pool.ts";
+import type { Departure, Step } from "./step.ts";
+import { type Entry, NONE } from "./transaction-table.ts";
 
 export interface ExtenderLimits extends BlockLimits {
   readonly ttl: Duration;

@@ -15,7 +15,7 @@ import type { ValidatorKey } from "../protocol/committee.ts";
 import type { PackedChunk } from "../protocol/packed-chunk.ts";
 import { FAIR_ORDER, type OrderRules } from "../protocol/rules.ts";
 import type { LaneState, OrderState } from "../protocol/snapshot.ts";
-import { Cursor, Step } from "./cursor.ts";
+import { Cursor } from "./cursor.ts";
 import { Extender, type ExtenderLimits, horizonOf } from "./extender.ts";
 import {
   type CutAdvance,
@@ -30,12 +30,14 @@ import {
   type OrderPoint,
   type Point,
   type PointLane,
-  type SightedBatch,
 } from "./point.ts";
 import { Ranking } from "./ranking.ts";
 import { Remembered } from "./remembered.ts";
-import { Entries, type Entry, NONE, type OrderLane, SightingPool } from "./sighting-pool.ts";
+import { type OrderLane, SightingPool } from "./sighting-pool.ts";
+import type { SightedBatch } from "./step.ts";
+import { Step } from "./step.ts";
 import type { TransactionTable } from "./transaction-table.ts";
+import { Entries, type Entry, NONE } from "./transaction-table.ts";
 
 export interface OrderOptions {
   readonly limits: ExtenderLimits;

@@ -7,15 +7,9 @@ import { equalBytes, type Height, must, type Nanos, type Rejection } from "@touc
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { Tip } from "../protocol/messages.ts";
-import type { Step } from "./cursor.ts";
-import type { Entry, OrderLane } from "./sighting-pool.ts";
-import type { TransactionRecord } from "./transaction-table.ts";
-
-/** The parts of a batch that ordering uses: one record and one timestamp per sighting. */
-export interface SightedBatch {
-  readonly records: readonly TransactionRecord[];
-  readonly timestamps: BigUint64Array;
-}
+import type { OrderLane } from "./sighting-pool.ts";
+import type { SightedBatch, Step } from "./step.ts";
+import type { Entry, TransactionRecord } from "./transaction-table.ts";
 
 /** What a cut adds to one lane. */
 export interface LaneAdvance {

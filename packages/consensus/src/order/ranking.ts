@@ -1,6 +1,7 @@
 import { compareBytes, concatBytes, type Hasher, must } from "@touchmark/core";
 import type { OrderRules } from "../protocol/rules.ts";
-import { type Entry, LANE_IDS_MAX, NONE, type OrderLane, type SightingPool } from "./sighting-pool.ts";
+import { LANE_IDS_MAX, type OrderLane, type SightingPool } from "./sighting-pool.ts";
+import { type Entry, NONE } from "./transaction-table.ts";
 
 /** O-3: a missing timestamp sorts last. */
 const NO_TIMESTAMP = 0xffff_ffff_ffff_ffffn;

@@ -2,9 +2,9 @@ import { CHUNK_ENTRIES_MAX, type Chunk } from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
 import type { OrderRules } from "../protocol/rules.ts";
 import { maxTime } from "../protocol/time.ts";
-import type { Departure } from "./cursor.ts";
 import type { OrderedIndex } from "./ordered-index.ts";
-import type { Entries, Entry } from "./sighting-pool.ts";
+import type { Departure } from "./step.ts";
+import type { Entries, Entry } from "./transaction-table.ts";
 
 /** The transactions that one block made impossible to order. Peers may still request their bodies. */
 interface DeadGroup {

@@ -4,61 +4,7 @@
  */
 import { assert, must } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
-import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
-
-/** The null value for sighting indexes. */
-export const NONE = -1;
-
-/** The ordering state of one transaction, as of the most recently applied cut. */
-export class Entry {
-  readonly record: TransactionRecord;
-  /** The index of its newest sighting, which links to the older ones. */
-  newest = NONE;
-  /** References from sightings, undone cuts and `Remembered`. The entry is removed at zero. */
-  refCount = 0;
-  /** The number of the last traversal that visited it. */
-  visitedBy = 0;
-  readonly owner: Entries;
-
-  constructor(record: TransactionRecord, owner: Entries) {
-    this.record = record;
-    this.owner = owner;
-  }
-}
-
-/**
- * Manages the lifetime of entries. Each entry is stored on its transaction record and holds one reference to
- * it, because lookups in a separate map with millions of keys would dominate the cost of ordering.
- */
-export class Entries {
-  private readonly table: TransactionTable;
-
-  constructor(table: TransactionTable) {
-    this.table = table;
-  }
-
-  /** Finds or creates the record's entry. The caller must add a reference, or a new entry leaks. */
-  at(record: TransactionRecord): Entry {
-    const known = record.entry;
-    if (known !== undefined) {
-      assert(known.owner === this, "a transaction table cannot be shared between order engines");
-      return known;
-    }
-    const entry = new Entry(record, this);
-    record.entry = entry;
-    // Calling `table.use` would repeat the txid lookup.
-    record.refCount++;
-    return entry;
-  }
-
-  /** Releases one reference, and removes the entry with the last one. */
-  drop(entry: Entry): void {
-    if (--entry.refCount > 0) return;
-    const { record } = entry;
-    record.entry = undefined;
-    this.table.release(record);
-  }
-}
+import { Entries, Entry, NONE } from "./transaction-table.ts";
 
 /** The maximum number of lanes at once, including former validators' lanes that still have sightings. */
 export const LANE_IDS_MAX = 256;

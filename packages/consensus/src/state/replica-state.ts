@@ -2,10 +2,11 @@ import { assert, type Digest, Epoch, equalBytes, Height, type Nanos, View } from
 import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
 import type { ExecutionResult } from "../protocol/block.ts";
 import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
+import { epochParams, rulesAt } from "../protocol/epoch-rules.ts";
 import type { FinalityCertificate } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
-import { DEFAULT_SETTINGS, type EpochSettings, epochParams, rulesAt } from "../protocol/settings.ts";
+import { DEFAULT_SETTINGS, type EpochSettings } from "../protocol/settings.ts";
 import type { Chain, DigestSigner } from "../protocol/signing.ts";
 import type { Checkpoint } from "../wal/records.ts";
 import { Batching } from "./batching.ts";

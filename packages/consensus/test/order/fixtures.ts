@@ -10,7 +10,8 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/point.ts";
+import type { LaneAdvance, OrderPoint } from "../../src/order/point.ts";
+import type { SightedBatch } from "../../src/order/step.ts";
 import type { TransactionRecord, TransactionTable } from "../../src/order/transaction-table.ts";
 import { isValidatorKey, type ValidatorKey } from "../../src/protocol/committee.ts";
 

@@ -1,6 +1,7 @@
 import { bytesToHex, Duration, Epoch, isRejection, must, Nanos, Prng, toDigest } from "@touchmark/core";
 import { OrderEngine } from "../../src/order/order-engine.ts";
-import type { OrderPoint, SightedBatch } from "../../src/order/point.ts";
+import type { OrderPoint } from "../../src/order/point.ts";
+import type { SightedBatch } from "../../src/order/step.ts";
 import { TransactionTable } from "../../src/order/transaction-table.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import type { OrderState } from "../../src/protocol/snapshot.ts";

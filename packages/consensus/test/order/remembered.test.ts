@@ -1,8 +1,7 @@
 import { Nanos, Prng, toTxid } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { Remembered } from "../../src/order/remembered.ts";
-import { Entries } from "../../src/order/sighting-pool.ts";
-import { TransactionTable } from "../../src/order/transaction-table.ts";
+import { Entries, TransactionTable } from "../../src/order/transaction-table.ts";
 import { CHUNK_ENTRIES_MAX } from "../../src/protocol/messages.ts";
 import { PackedChunk } from "../../src/protocol/packed-chunk.ts";
 import { FAIR_ORDER } from "../../src/protocol/rules.ts";

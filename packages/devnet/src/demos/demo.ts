@@ -4,7 +4,6 @@ import { Duration, type Id, MILLISECOND } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { Actors } from "../actors.ts";
-import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 import type { DevnetServers } from "../servers.ts";
@@ -21,12 +20,19 @@ export interface DemoOutput {
   thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
 }
 
+/** The devnet's private channel. */
+export interface DemoChannel {
+  readonly id: Id<"chan">;
+  /** Creates the channel if necessary, and starts its nodes. Returns the participants' clients in the channel. */
+  start(): Promise<Actors>;
+}
+
 export interface Demo {
   readonly actors: Actors;
   /** One for each node. They can read every record, and are used only for the demo's reports. */
   readonly apis: readonly Api[];
   readonly out: DemoOutput;
-  readonly channel: Pick<DevnetChannel, "id" | "start">;
+  readonly channel: DemoChannel;
   /** A demo that needs the servers starts them. */
   readonly servers: Pick<DevnetServers, "start">;
 }

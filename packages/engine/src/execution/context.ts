@@ -32,10 +32,11 @@ import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
-import type { HookHandler } from "./hooks.ts";
-import { type GoodsReport, unpermittedEffects } from "./limits/goods-effects.ts";
+import { unpermittedEffects } from "./limits/goods-effects.ts";
+import type { GoodsReport } from "./limits/goods-reports.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
+import type { HookHandler } from "./module.ts";
 import {
   type Chain,
   type Context,
@@ -48,9 +49,10 @@ import {
   type TimerName,
   type Via,
 } from "./module.ts";
+import type { Named } from "./named.ts";
 import { EVENTS_MAX, refusalSchemaOf, toRefusalRecord } from "./receipt.ts";
 import { catchRefusal, commonCodes, Refusal, refuse } from "./refusal.ts";
-import type { Ledger, Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import type { Ledger, Registry, TimerEntry, TimerKey } from "./registry.ts";
 import type { StaffEffect } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";

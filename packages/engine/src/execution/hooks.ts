@@ -1,8 +1,5 @@
 /** A hook lets code call into modules that it must not import. Each such module lists a handler in its `hooks`. */
-import type { Context } from "./module.ts";
-
-/** Identifies a function that only its hook can call, so the function keeps its types. */
-export type HookHandler = symbol;
+import type { Context, HookHandler } from "./module.ts";
 
 export interface Hook<Input, Output> {
   /** Creates a handler for a module's `hooks`. */

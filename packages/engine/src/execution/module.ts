@@ -31,10 +31,9 @@ import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights, StaffCost } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
-import type { HookHandler } from "./hooks.ts";
-import type { GoodsReport } from "./limits/goods-effects.ts";
+import type { GoodsReport } from "./limits/goods-reports.ts";
+import { type Named, schemaOf } from "./named.ts";
 import type { Refusal } from "./refusal.ts";
-import { type Named, schemaOf } from "./registry.ts";
 
 const NO_EPOCH = Epoch.of(0);
 
@@ -89,6 +88,9 @@ export type Via =
 
 /** The keys that may sign an operation that does not set `by`. */
 export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
+
+/** Identifies a function that only its hook can call, so the function keeps its types. */
+export type HookHandler = symbol;
 
 /** The state access and execution details available to `run`. */
 export interface Context {

@@ -20,8 +20,9 @@ import {
 } from "@touchmark/core";
 import { type Catalog, perCatalog, type RefusalCode } from "../records/catalog.ts";
 import { isCustomNumber, numberedCode, numberInCode } from "../records/custom.ts";
+import type { Named } from "./named.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
-import type { Ledger, Named } from "./registry.ts";
+import type { Ledger } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
 const codeNames = perCatalog(({ refusals }) => new Map(refusals.map(({ number, code }) => [number, code])));

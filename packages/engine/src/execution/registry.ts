@@ -8,13 +8,10 @@ import {
   type Digest,
   Duration,
   digestSchema,
-  type Fields,
-  type Kinds,
   Nanos,
   optional,
   type Schema,
   tuple,
-  variant,
 } from "@touchmark/core";
 import type { Catalog } from "../records/catalog.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
@@ -22,19 +19,17 @@ import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
-import type { HookHandler } from "./hooks.ts";
 import type {
   ActionHandler,
   Domain,
   EventDefinition,
+  HookHandler,
   Module,
   Operation,
   TimerDefinition,
   Via,
 } from "./module.ts";
-
-/** A decoded operation, timer or event: its name in `kind`, plus its fields. */
-export type Named = { readonly kind: string } & Readonly<Record<string, unknown>>;
+import { type Entry, type Named, schemaOf } from "./named.ts";
 
 export interface TimerKey {
   readonly due: Nanos;
@@ -83,24 +78,8 @@ export interface Ledger {
 
 const timerKey = tuple({ due: Nanos.schema, id: digestSchema });
 
-interface Entry {
-  readonly name: string;
-  readonly number: number;
-  readonly fields: Fields;
-}
-
 function byNumber(a: Entry, b: Entry): number {
   return a.number - b.number;
-}
-
-/** Stands in for an empty list of entries, because a `variant` schema needs at least one kind. */
-const NO_KINDS: Kinds = { none: [0, {}] };
-
-export function schemaOf(entries: readonly Entry[]): Schema<Named> {
-  const kinds: Kinds = Object.fromEntries(
-    entries.map(({ name, number, fields }) => [name, [number, fields] as const]),
-  );
-  return variant(entries.length === 0 ? NO_KINDS : kinds);
 }
 
 function assertDistinct(entries: readonly Entry[], label: string): void {

@@ -31,10 +31,11 @@ import {
 } from "./limits/quota.ts";
 import { StorageMeter } from "./limits/storage-meter.ts";
 import type { Chain, Operation } from "./module.ts";
+import type { Named } from "./named.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
-import type { Ledger, Named } from "./registry.ts";
+import type { Ledger } from "./registry.ts";
 import { assertDeclaredCost, finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";

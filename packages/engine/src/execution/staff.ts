@@ -29,10 +29,11 @@ import {
 } from "../records/staff.ts";
 import { staffAccess } from "../store/rights.ts";
 import type { Actor } from "./actor.ts";
-import type { GoodsEffect } from "./limits/goods-effects.ts";
+import type { GoodsEffect } from "./limits/goods-reports.ts";
 import type { Context, Operation } from "./module.ts";
+import type { Named } from "./named.ts";
 import { check, refuse } from "./refusal.ts";
-import type { Named, Registry } from "./registry.ts";
+import type { Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
 export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {

@@ -30,7 +30,8 @@ import {
   tuple,
 } from "@touchmark/core";
 import { chainDigest } from "./module.ts";
-import type { Named, Registry } from "./registry.ts";
+import type { Named } from "./named.ts";
+import type { Registry } from "./registry.ts";
 
 export const TRANSACTION_BYTES_MAX = 64 * 1024;
 export const OPS_MAX = 64;

@@ -33,8 +33,8 @@ import {
   onWorkerFailure,
   WorkerRpc,
 } from "../runtime/worker-rpc.ts";
+import type { Database } from "../storage/level-handle.ts";
 import { openSharedDatabase } from "../storage/level-store.ts";
-import type { Database } from "../storage/open-level.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
 import {
   type ImportChunk,

@@ -3,7 +3,7 @@ import type { Connection } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, compareBytes } from "@touchmark/core";
 import type { FrameStream } from "./frame-stream.ts";
-import type { Hello } from "./handshake.ts";
+import type { Hello } from "./hello.ts";
 import { FrameChunker, SendQueue } from "./send-queue.ts";
 import type { PeerStatus, StreamName, TransportLimits } from "./transport.ts";
 import { changesSince, type WireChange, type WireProtocol } from "./wire-versions.ts";

@@ -2,8 +2,8 @@ import { offHeapCopier } from "@touchmark/core";
 import type { StoredEntry } from "@touchmark/engine";
 import { checkedValue } from "./level-checksum.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
+import { attachLevel, type Database, FIRST_DATA_KEY, toPlainBytes } from "./level-handle.ts";
 import { toStoreError } from "./level-protocol.ts";
-import { attachLevel, type Database, FIRST_DATA_KEY, toPlainBytes } from "./open-level.ts";
 
 const offHeap = offHeapCopier();
 

@@ -19,9 +19,10 @@ import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient } from "./level-client.ts";
+import type { Database } from "./level-handle.ts";
 import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
-import { type Database, openLevel } from "./open-level.ts";
+import { openLevel } from "./open-level.ts";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "./page-files.ts";
 
 export interface LevelStoreOptions {

@@ -7,6 +7,8 @@ import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
 import { needsDriveFlush } from "./disk.ts";
+import type { Database } from "./level-handle.ts";
+import { attachLevel } from "./level-handle.ts";
 import {
   type LevelReply,
   type LevelRequest,
@@ -17,7 +19,6 @@ import {
   unpack,
 } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
-import { attachLevel, type Database } from "./open-level.ts";
 import { Scrubber } from "./scrubber.ts";
 
 const PAGE_ENTRIES = 4_096;

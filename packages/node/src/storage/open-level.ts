@@ -16,9 +16,8 @@ import {
 import { checkBeforeOpening } from "./level-files/check-files.ts";
 import { Manifest } from "./level-files/manifest.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
+import { type Database, LEVEL_OPTIONS } from "./level-handle.ts";
 import { levelCodes, toStoreError } from "./level-protocol.ts";
-
-export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
 export interface OpenLevelOptions {
   readonly path: string;
@@ -27,14 +26,6 @@ export interface OpenLevelOptions {
   /** The size of LevelDB's block cache. */
   readonly cacheBytes: number;
 }
-
-export const LEVEL_OPTIONS = {
-  keyEncoding: "view",
-  valueEncoding: "view",
-  multithreading: true,
-  // LevelDB reads an uncompressed block in place. It would otherwise decompress 4 KiB for each entry.
-  compression: false,
-} as const;
 
 const MIB = 1024 * 1024;
 /** LevelDB can hold two memtables at once, and replays one at each start. */
@@ -49,8 +40,6 @@ const MEMTABLE_BYTES_PER_TABLE = MIB / 2;
 const OPEN_TABLES_MAX = 10_000;
 
 const CURRENT_MARKER = encodeMarker({ format: DISK_FORMAT });
-/** The lowest key after the format marker. */
-export const FIRST_DATA_KEY = Uint8Array.of(0, 0);
 
 /** The files that LevelDB leaves if it is interrupted while creating a database. They hold no data. */
 const CREATION_FILES = /^(?:LOCK|LOG|LOG\.old|MANIFEST-000001|000001\.dbtmp)$/;
@@ -155,21 +144,4 @@ export function directorySize(directory: string): number {
   // Hard links share an inode, and count once.
   const sizes = new Map(files.flatMap((it) => (it?.isFile() === true ? [[it.ino, it.size] as const] : [])));
   return [...sizes.values()].reduce((sum, size) => sum + size, 0);
-}
-
-/** LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies. */
-export function toPlainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
-  return new Uint8Array(buffer, byteOffset, byteLength);
-}
-
-/** Opens another handle on an existing database. The threads of a process share one LevelDB instance. */
-export async function attachLevel(path: string): Promise<Database> {
-  const db: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, createIfMissing: false });
-  try {
-    await db.open();
-    return db;
-  } catch (error) {
-    await db.close();
-    throw toStoreError(path, error);
-  }
 }

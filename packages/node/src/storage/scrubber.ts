@@ -8,8 +8,8 @@ import { markDamaged } from "./level-files/damage-marker.ts";
 import { Manifest, type TableFile } from "./level-files/manifest.ts";
 import { compareRetained, retain, retainedDirectory, retainedPath } from "./level-files/retained-tables.ts";
 import { type FileOnDisk, openTable, TableIndex } from "./level-files/table.ts";
+import { FIRST_DATA_KEY } from "./level-handle.ts";
 import { toStoreError } from "./level-protocol.ts";
-import { FIRST_DATA_KEY } from "./open-level.ts";
 
 const STEP_INTERVAL_MS = 1_000;
 /** The pause between two passes over the database. */

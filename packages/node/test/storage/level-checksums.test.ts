@@ -14,9 +14,9 @@ import { nativeHasher } from "@touchmark/core/native";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { checkAllFiles, checkLogFiles } from "../../src/storage/level-files/check-files.ts";
 import { readLog } from "../../src/storage/level-files/log.ts";
+import { attachLevel } from "../../src/storage/level-handle.ts";
 import { LevelReader } from "../../src/storage/level-reader.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { attachLevel } from "../../src/storage/open-level.ts";
 import { Scrubber } from "../../src/storage/scrubber.ts";
 import { flipBit } from "./bit-flips.ts";
 

@@ -14,10 +14,11 @@ import type { RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { requireFormat } from "@touchmark/node/storage/disk-format";
+import { attachLevel, type Database, LEVEL_OPTIONS } from "@touchmark/node/storage/level-handle";
 import { toStoreError } from "@touchmark/node/storage/level-protocol";
 import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
-import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmark/node/storage/open-level";
+import { readMarker } from "@touchmark/node/storage/open-level";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {

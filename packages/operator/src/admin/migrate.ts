@@ -13,10 +13,11 @@ import {
   requireFormat,
 } from "@touchmark/node/storage/disk-format";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
+import type { Database } from "@touchmark/node/storage/level-handle";
 import { pack, toStoreError, unpack } from "@touchmark/node/storage/level-protocol";
 import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { MIGRATIONS, type Migration } from "@touchmark/node/storage/migrations";
-import { type Database, openLevel, readMarker, requireUnlocked } from "@touchmark/node/storage/open-level";
+import { openLevel, readMarker, requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Write } from "@touchmark/state";
 
 const CACHE_BYTES = 8 * 1024 * 1024;

@@ -10,10 +10,11 @@ import {
   type FormatMarker,
 } from "@touchmark/node/storage/disk-format";
 import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
+import { attachLevel } from "@touchmark/node/storage/level-handle";
 import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { MIGRATIONS, type Migration } from "@touchmark/node/storage/migrations";
-import { attachLevel, readMarker, requireUnlocked } from "@touchmark/node/storage/open-level";
+import { readMarker, requireUnlocked } from "@touchmark/node/storage/open-level";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";

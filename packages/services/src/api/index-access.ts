@@ -2,7 +2,7 @@ import { Problem, RETRY_AFTER } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { Nanos } from "@touchmark/core";
 import { type Sql, TOO_MANY_ROWS } from "../indexer/database.ts";
-import type { Index, NeededRows } from "../indexer/indexer.ts";
+import type { Index, NeededRows } from "../indexer/readiness.ts";
 import type { Present } from "../indexer/records.ts";
 import type { Service } from "./service.ts";
 

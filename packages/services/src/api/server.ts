@@ -30,7 +30,7 @@ import { type AccessMode, UNLISTED_ORIGIN } from "../access/caller.ts";
 import { isChannel } from "../access/channel-access.ts";
 import { FileService } from "../files/file-service.ts";
 import type { FileSettings } from "../files/file-settings.ts";
-import type { Index } from "../indexer/indexer.ts";
+import type { Index } from "../indexer/readiness.ts";
 import { MessageService, type MessageSettings } from "../messages/message-service.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
 import { EventFeed } from "./event-feed.ts";

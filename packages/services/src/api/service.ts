@@ -25,7 +25,7 @@ import type { AccessMode, Caller } from "../access/caller.ts";
 import { Viewer } from "../access/viewer.ts";
 import type { ShareRelay } from "../custody/share-relay.ts";
 import type { FileService } from "../files/file-service.ts";
-import type { Index } from "../indexer/indexer.ts";
+import type { Index } from "../indexer/readiness.ts";
 import type { MessageService } from "../messages/message-service.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";

@@ -4,15 +4,8 @@ import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rp
 import { firstFileOf } from "../ledger/chain-modules.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
-import {
-  dialectOf,
-  type Index,
-  type Indexer,
-  type IndexerOptions,
-  type IndexSettings,
-  type NeededRows,
-  type Readiness,
-} from "./indexer.ts";
+import { dialectOf, type Indexer, type IndexerOptions, type IndexSettings } from "./indexer.ts";
+import type { Index, NeededRows, Readiness } from "./readiness.ts";
 
 /** Served by the index thread. */
 export type IndexMethods = Pick<Indexer, "final" | "reach" | "query" | "rebuild" | "close">;

@@ -14,6 +14,7 @@ import { type Attempt, type ReadFile, readDueMetadata } from "./catalogue/metada
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
 import { hasOtherSchema, type IndexedChain, IndexWriter, readIndexState } from "./index-writer.ts";
+import type { Index, NeededRows, Readiness } from "./readiness.ts";
 
 export interface IndexSettings {
   /** The SQLite file, which is used if `url` is empty. */
@@ -33,18 +34,6 @@ export interface IndexerOptions extends IndexSettings {
   /** Reports the height that queries see, which is 0 during a scan. */
   onIndexed(height: number): void;
   log(level: "info" | "warn", message: string, fields: LogFields): void;
-}
-
-/** While the index is `replaying`, it has the rows of records, at most one group of blocks late, but not the history. */
-export type Readiness = "ready" | "replaying" | "behind" | "failed";
-
-/** The rows that a query needs. */
-export type NeededRows = "records" | "all";
-
-/** What the API needs from the index, on the same thread or another. */
-export interface Index extends Sql {
-  /** Waits until the index includes this final height, for at most `ms` milliseconds. */
-  reach(height: number, ms: number, needed?: NeededRows): Promise<Readiness>;
 }
 
 /** Every change wakes the indexer, so this timeout only has to be finite. */

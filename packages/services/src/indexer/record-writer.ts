@@ -7,8 +7,7 @@ import type { StateView } from "@touchmark/state";
 import { type CompactRow, categoryOf, insertParties, type Strings } from "./compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn, update } from "./database.ts";
 import { type Entry, entriesOf, insertEntries, sellersOf } from "./lists/entries.ts";
-import type { NewRow, Reference } from "./row-rule.ts";
-import type { RecordRows } from "./rows.ts";
+import type { NewRow, RecordRows, Reference } from "./row-rule.ts";
 import { TABLES } from "./schema.ts";
 import { nameKey } from "./terms.ts";
 

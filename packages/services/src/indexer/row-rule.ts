@@ -99,3 +99,12 @@ export function orderParties(state: StateView, id: Id<"ordr"> | undefined) {
   const terms = id && state.get(orders, id)?.terms;
   return { buyer: terms?.buyer, inspector: terms?.inspector };
 }
+
+export interface RecordRows extends Required<Pick<Specifics, "related" | "listing">> {
+  readonly details: Details;
+  readonly record: unknown;
+  readonly parties: readonly Party[];
+  readonly status: string | undefined;
+  readonly name: string | undefined;
+  readonly version: string | undefined;
+}

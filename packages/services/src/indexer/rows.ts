@@ -5,6 +5,7 @@ import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type Participant, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { accountText, idText, indexedEntities, versionText } from "./ids.ts";
+import type { RecordRows } from "./row-rule.ts";
 import {
   type Details,
   type NewRow,
@@ -14,15 +15,6 @@ import {
   type Specifics,
 } from "./row-rule.ts";
 import { TABLES } from "./schema.ts";
-
-export interface RecordRows extends Required<Pick<Specifics, "related" | "listing">> {
-  readonly details: Details;
-  readonly record: unknown;
-  readonly parties: readonly Party[];
-  readonly status: string | undefined;
-  readonly name: string | undefined;
-  readonly version: string | undefined;
-}
 
 const ROW_RULES = Map.groupBy(
   DOMAINS.flatMap((it) => it.rows ?? []),

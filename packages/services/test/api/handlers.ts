@@ -3,8 +3,8 @@
 import { Problem } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import { linkWrites } from "@touchmark/node/execution/block-records";
+import { attachLevel } from "@touchmark/node/storage/level-handle";
 import { pack, unpack } from "@touchmark/node/storage/level-protocol";
-import { attachLevel } from "@touchmark/node/storage/open-level";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/access/caller.ts";
 import { loadRoutes } from "../../src/api/routes/table.ts";

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { type OnFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import type { IndexedChain } from "../../src/indexer/index-writer.ts";
-import { type Index, Indexer } from "../../src/indexer/indexer.ts";
+import { Indexer } from "../../src/indexer/indexer.ts";
+import type { Index } from "../../src/indexer/readiness.ts";
 
 /** An index on the test's thread that starts with its first use, because most API tests never use it. */
 export function lazyIndex(chain: IndexedChain, chainId: string, onFinished: OnFinished): Index {

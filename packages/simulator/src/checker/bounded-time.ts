@@ -1,8 +1,9 @@
 import type { OrderedTransaction } from "@touchmark/consensus";
 import { bytesToKey, MICROSECOND } from "@touchmark/core";
+import type { DeliveredBlock } from "./deliveries.ts";
 import { latest, nameOfTransaction } from "./helpers.ts";
 import { atEnd, type Property } from "./property.ts";
-import type { DeliveredBlock, RunLog } from "./run-log.ts";
+import type { RunLog } from "./run-log.ts";
 import { boundsOf } from "./timestamps.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
 

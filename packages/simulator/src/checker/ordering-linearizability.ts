@@ -2,9 +2,10 @@ import type { Block, OrderedTransaction } from "@touchmark/consensus";
 import { bytesToKey, MICROSECOND } from "@touchmark/core";
 import type { OwnSend, SeenBatch } from "./batches.ts";
 import { latest, nameOfTransaction } from "./helpers.ts";
+import type { TimestampOf } from "./lane-timestamps.ts";
 import { atEnd, type Property } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
-import { boundsOf, Claims, type TimestampOf } from "./timestamps.ts";
+import { boundsOf, Claims } from "./timestamps.ts";
 import { ARRIVALS_MAX, type Arrival, type SeenTransaction } from "./transactions.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
 

@@ -1,29 +1,7 @@
-import type { Batches } from "./batches.ts";
 import { compareBigints } from "./helpers.ts";
+import type { TimestampOf } from "./lane-timestamps.ts";
 import type { RunLog } from "./run-log.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
-
-/** The timestamp that a lane gave a transaction, or undefined if it never sighted it. */
-export type TimestampOf = (lane: string, transaction: string) => bigint | undefined;
-
-/**
- * Each correct lane's smallest timestamp for each transaction, taken from the batches that its owner sent.
- */
-export function correctTimestamps(sent: Batches): TimestampOf {
-  const lanes = new Map<string, Map<string, bigint>>();
-  for (const lane of sent.ownLanes) {
-    const timestamps = new Map<string, bigint>();
-    lanes.set(lane, timestamps);
-    for (const { batch, transactions } of sent.ownOf(lane)) {
-      transactions.forEach((transaction, i) => {
-        const timestamp = batch.sightings[i]?.timestamp;
-        // Timestamps increase along a correct lane, so the first is the smallest.
-        if (timestamp !== undefined && !timestamps.has(transaction)) timestamps.set(transaction, timestamp);
-      });
-    }
-  }
-  return (lane, transaction) => lanes.get(lane)?.get(transaction);
-}
 
 /** The timestamps that the correct validators of a set gave a transaction, sorted. */
 function timestampsIn(set: ValidatorSet, timestampOf: TimestampOf, transaction: string): readonly bigint[] {

@@ -1,7 +1,7 @@
 import type { Election, Message, ValidatorKey } from "@touchmark/consensus";
 import { bytesToKey, Epoch } from "@touchmark/core";
+import type { Deliveries } from "./deliveries.ts";
 import type { RunSetup } from "./property.ts";
-import type { Deliveries } from "./run-log.ts";
 
 /** The validators of one epoch. The thresholds are computed independently of the consensus package. */
 export interface ValidatorSet {

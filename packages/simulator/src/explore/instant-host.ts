@@ -15,8 +15,8 @@ import {
   type WalRecord,
 } from "@touchmark/consensus";
 import { Height, must, type Nanos } from "@touchmark/core";
+import type { HostBehaviour } from "../planted-faults/planted-faults.ts";
 import { simHasher } from "../world/crypto.ts";
-import type { Fixture } from "./fixture.ts";
 
 /** An externally visible result of a step, with the number of WAL records written before it (P-7). */
 export type Output = { readonly recordCount: number } & (
@@ -28,10 +28,19 @@ export type Output = { readonly recordCount: number } & (
 /** S-2 (b): during model checking, transactions from every sender are accepted. */
 export const ACCEPT_ALL: Admission = { accepts: () => true };
 
+/** The part of the model checker's fixture that a host uses. */
+export interface HostFixture {
+  readonly committee: Committee;
+  readonly hostBehaviour: HostBehaviour;
+  readonly initialInputs: readonly (readonly Input[])[];
+  key(index: number): ValidatorKey;
+  create(index: number): Replica;
+}
+
 /** A minimal host for the model checker: a replica, its WAL and an executor that takes no time. */
 export class InstantHost {
   readonly index: number;
-  readonly fixture: Fixture;
+  readonly fixture: HostFixture;
   readonly records: WalRecord[] = [];
   incarnation = 1;
   /** Batches created while `isExploring` was true. A replay sends them once it stops losing messages. */
@@ -46,7 +55,7 @@ export class InstantHost {
   private replica: Replica;
   private halted = false;
 
-  constructor(fixture: Fixture, index: number) {
+  constructor(fixture: HostFixture, index: number) {
     this.fixture = fixture;
     this.index = index;
     this.replica = fixture.create(index);

@@ -4,10 +4,11 @@
  */
 import { type Message, message as messageSchema, type Rules } from "@touchmark/consensus";
 import { bytesToKey, encode } from "@touchmark/core";
+import type { TimestampOf } from "../checker/lane-timestamps.ts";
 import { arrivalTimestamps, findInversions } from "../checker/ordering-linearizability.ts";
 import type { RunSetup } from "../checker/property.ts";
 import { RunLog } from "../checker/run-log.ts";
-import { boundsOf, type TimestampOf } from "../checker/timestamps.ts";
+import { boundsOf } from "../checker/timestamps.ts";
 import type { Plan } from "../plan/plan.ts";
 import { Cluster } from "../run/cluster.ts";
 import type { RunEvent, RunListener } from "../world/events.ts";

@@ -1,7 +1,8 @@
 /** L-57: the operations that a participant can still send when its storage budget or quota is used up. */
 import { decode, isRejection, must, type Schema } from "@touchmark/core";
 import type { Operation } from "../module.ts";
-import type { Named, Registry } from "../registry.ts";
+import type { Named } from "../named.ts";
+import type { Registry } from "../registry.ts";
 import { type Envelope, operationsHeaderOf, type Transaction } from "../transaction.ts";
 import type { ReserveShare } from "./budgets.ts";
 

@@ -1,27 +1,8 @@
 /** I-32: what an operation has done to a company's goods. A staff member needs a grant for each effect. */
 import { bytesToKey } from "@touchmark/core";
-import type { GoodsEffectName } from "../../records/identity.ts";
 import { hook } from "../hooks.ts";
 import type { Context } from "../module.ts";
-
-export interface GoodsEffect {
-  readonly effect: GoodsEffectName;
-  readonly id?: Uint8Array;
-  /** Absent if no quantity bounds the effect. */
-  readonly size?: { readonly quantity: number; readonly unit: string } | undefined;
-}
-
-/** The fields of each kind of report. A domain adds its own kinds, and derives their effects in `goodsHook`. */
-export interface GoodsReports {
-  /** An effect that no record shows yet. */
-  readonly effect: GoodsEffect;
-  /** Without `id`, it applies to all goods. Without `quantity`, it has no bound. */
-  readonly permit: Omit<GoodsEffect, "size"> & { readonly quantity?: number };
-}
-
-export type GoodsReport = {
-  [Kind in keyof GoodsReports]: { readonly kind: Kind } & GoodsReports[Kind];
-}[keyof GoodsReports];
+import type { GoodsEffect, GoodsReport } from "./goods-reports.ts";
 
 /** Runs after an operation, with all its reports. */
 export const goodsHook = hook<readonly GoodsReport[], readonly GoodsEffect[]>();

@@ -5,8 +5,9 @@ import { perCatalog } from "../../records/catalog.ts";
 import { accountUsage, usageOf } from "../../records/identity.ts";
 import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
 import type { Overlay } from "../../store/overlay.ts";
+import type { Named } from "../named.ts";
 import { Refusal } from "../refusal.ts";
-import type { Ledger, Named, Registry } from "../registry.ts";
+import type { Ledger, Registry } from "../registry.ts";
 import type { Transaction } from "../transaction.ts";
 import {
   type Allowance,
