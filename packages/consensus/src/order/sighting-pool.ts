@@ -4,7 +4,7 @@
  */
 import { assert, must } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
-import { Entries, Entry, NONE } from "./transaction-table.ts";
+import { type Entries, type Entry, NONE } from "./transaction-table.ts";
 
 /** The maximum number of lanes at once, including former validators' lanes that still have sightings. */
 export const LANE_IDS_MAX = 256;
