@@ -163,6 +163,27 @@ importers:
         specifier: workspace:*
         version: link:../../packages/node
 
+  packages/agent:
+    dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+
   packages/api:
     dependencies:
       '@touchmark/consensus':
@@ -180,6 +201,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@touchmark/agent':
+        specifier: workspace:*
+        version: link:../agent
       '@touchmark/api':
         specifier: workspace:*
         version: link:../api
@@ -195,6 +219,9 @@ importers:
       '@touchmark/gateway':
         specifier: workspace:*
         version: link:../gateway
+      '@touchmark/importer':
+        specifier: workspace:*
+        version: link:../importer
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../integrations
@@ -292,6 +319,9 @@ importers:
 
   packages/devnet:
     dependencies:
+      '@touchmark/agent':
+        specifier: workspace:*
+        version: link:../agent
       '@touchmark/api':
         specifier: workspace:*
         version: link:../api
@@ -301,6 +331,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/importer':
+        specifier: workspace:*
+        version: link:../importer
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../integrations
@@ -358,6 +391,24 @@ importers:
         specifier: 2.193.0
         version: 2.193.0
 
+  packages/importer:
+    dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
+
   packages/integrations:
     dependencies:
       '@simplewebauthn/server':
@@ -372,6 +423,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/importer':
+        specifier: workspace:*
+        version: link:../importer
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
@@ -400,6 +454,9 @@ importers:
         specifier: 8.23.1
         version: 8.23.1
     devDependencies:
+      '@touchmark/agent':
+        specifier: workspace:*
+        version: link:../agent
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
@@ -702,6 +759,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/importer':
+        specifier: workspace:*
+        version: link:../importer
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
@@ -745,6 +805,9 @@ importers:
 
   test:
     dependencies:
+      '@touchmark/agent':
+        specifier: workspace:*
+        version: link:../packages/agent
       '@touchmark/api':
         specifier: workspace:*
         version: link:../packages/api
@@ -766,6 +829,9 @@ importers:
       '@touchmark/engine':
         specifier: workspace:*
         version: link:../packages/engine
+      '@touchmark/importer':
+        specifier: workspace:*
+        version: link:../packages/importer
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../packages/integrations

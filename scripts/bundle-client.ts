@@ -16,9 +16,12 @@ function entriesOf(name: string): readonly (readonly [name: string, file: string
 /** The client's names are at the top level. Every other entry point is a namespace, such as `core` or `trade`. */
 function entrySource(): string {
   const mains = ["core", "state", "api"].flatMap((name) => entriesOf(name).filter(([it]) => it === name));
+  // The importer's namespace has the name of its domain, like those of the other tasks.
+  const imports = entriesOf("importer").map(([, file]) => ["imports", file]);
+  const namespaces = [...mains, ...entriesOf("tasks"), ...imports, ...entriesOf("agent")];
   return [
     ...entriesOf("client").map(([, file]) => `export * from ${file};`),
-    ...[...mains, ...entriesOf("tasks")].map(([name, file]) => `export * as ${name} from ${file};`),
+    ...namespaces.map(([name, file]) => `export * as ${name} from ${file};`),
   ].join("\n");
 }
 

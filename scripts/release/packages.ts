@@ -34,6 +34,8 @@ const PACKAGES = [
   "client",
   "standards",
   "tasks",
+  "importer",
+  "agent",
   "integrations",
   "gateway",
   "node",

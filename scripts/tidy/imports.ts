@@ -53,7 +53,9 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   // The applications layer.
   ["standards", ["core", "state", "api", "client"]],
   ["tasks", ["core", "consensus", "state", "api", "client", "standards"]],
-  ["integrations", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
+  ["importer", ["core", "state", "api", "client", "tasks"]],
+  ["agent", ["core", "state", "api", "client", "tasks"]],
+  ["integrations", ["core", "state", "api", "client", "client/native", "tasks", "importer", "standards"]],
   ["gateway", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
   [
     "cli",
@@ -64,14 +66,30 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
       "client",
       "client/native",
       "tasks",
+      "importer",
+      "agent",
       "standards",
       "integrations",
       "gateway",
       "devnet",
     ],
   ],
-  ["devnet", ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations"]],
-  ["web", ["core", "state", "api", "client", "tasks", "standards"]],
+  [
+    "devnet",
+    [
+      "core",
+      "state",
+      "api",
+      "client",
+      "client/native",
+      "tasks",
+      "importer",
+      "agent",
+      "standards",
+      "integrations",
+    ],
+  ],
+  ["web", ["core", "state", "api", "client", "tasks", "importer", "standards"]],
   // Code outside the layers. An example stands for a package outside this repository.
   [
     "examples",
@@ -296,6 +314,7 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
     (target === "core/native" ||
       (target === "client" && NODE_PACKAGES.includes(from.name)) ||
       target === "simulator" ||
+      (target === "agent" && from.name === "integrations") ||
       name === from.name);
   const isEntryAllowed = targets.includes([name, ...rest].join("/"));
   if (targets.includes(target) || isEntryAllowed || isAllowedInTests) return undefined;

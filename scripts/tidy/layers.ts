@@ -4,7 +4,7 @@ const LAYERS = [
   { name: "manufacturing", packages: ["state", "api", "client", "services", "operator"] },
   {
     name: "applications",
-    packages: ["standards", "tasks", "integrations", "gateway", "devnet", "cli", "web"],
+    packages: ["standards", "tasks", "importer", "agent", "integrations", "gateway", "devnet", "cli", "web"],
   },
 ];
 

@@ -4,6 +4,13 @@ import { expect, test } from "vitest";
 import { interfaceNames } from "./interfaces.ts";
 import { CURRENT_RELEASE, INTERFACES_FILE, RELEASES_DIRECTORY, recordedReleases } from "./releases.ts";
 
+/** The changelog of 0.11.0 lists these two entry points, which became packages. Their exports must still exist. */
+function withMovedEntries(recorded: string): string {
+  return recorded
+    .replaceAll("export @touchmark/tasks/imports ", "export @touchmark/importer ")
+    .replaceAll("export @touchmark/tasks/agent ", "export @touchmark/agent ");
+}
+
 test("the current minor release is recorded", () => {
   expect(recordedReleases()).toContain(CURRENT_RELEASE);
 });
@@ -21,7 +28,7 @@ test.each(recordedReleases())("every name in the interfaces of release %s still 
   const recorded = readFileSync(join(RELEASES_DIRECTORY, release, INTERFACES_FILE), "utf8");
   const current = await interfaceNames();
   expect(
-    recorded
+    withMovedEntries(recorded)
       .trimEnd()
       .split("\n")
       .filter((it) => !current.has(it)),

@@ -10,7 +10,7 @@ import { publicEntries } from "../../scripts/public-entries.ts";
 
 const ROUTES = await loadRoutes();
 const ROOT = join(import.meta.dirname, "../..");
-const SDK_PACKAGES = ["api", "client", "tasks"];
+const SDK_PACKAGES = ["api", "client", "tasks", "importer", "agent"];
 
 type Command = Awaited<ReturnType<typeof parser>>;
 

@@ -1,5 +1,6 @@
 import { CLIENT_TARGETS } from "../../packages/client/test/fuzz-targets.ts";
 import { GATEWAY_TARGETS } from "../../packages/gateway/test/fuzz-targets.ts";
+import { IMPORTER_TARGETS } from "../../packages/importer/test/fuzz-targets.ts";
 import { INTEGRATIONS_TARGETS } from "../../packages/integrations/test/fuzz-targets.ts";
 import { NODE_TARGETS } from "../../packages/operator/test/fuzz/targets.ts";
 import { STANDARDS_TARGETS } from "../../packages/standards/test/fuzz-targets.ts";
@@ -14,6 +15,7 @@ const TARGETS = [
   ...INTEGRATIONS_TARGETS,
   ...STANDARDS_TARGETS,
   ...TASKS_TARGETS,
+  ...IMPORTER_TARGETS,
   ...FIELD_TARGETS,
   ...DOMAIN_TARGETS,
 ];

@@ -1,7 +1,7 @@
 import { operationPurpose } from "@touchmark/client/text";
 import { must } from "@touchmark/core";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { type Op, registry } from "@touchmark/state";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { describeOperations, operationTitle } from "@touchmark/tasks/internal/operations";
 import { expect, test, vi } from "vitest";
 import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
 import { registry, roleCovers } from "@touchmark/state";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
 

@@ -6,7 +6,8 @@ import { expect, test } from "vitest";
 import { publicEntries } from "../../scripts/public-entries.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const ENTRIES = publicEntries("tasks");
+const PACKAGES = ["tasks", "importer", "agent"];
+const ENTRIES = PACKAGES.flatMap(publicEntries);
 /** The files whose code stands for a user's program. */
 const USER_CODE = [
   "{.,packages/*,examples/*}/README.md",
@@ -16,16 +17,15 @@ const USER_CODE = [
 ];
 /** Its code belongs inside the packages, and imports a domain that the reader creates. */
 const DOMAIN_GUIDE = "docs/guide/adding-a-domain.md";
-const NAMED_IMPORT = /import \{([^}]*)\} from "(@touchmark\/tasks[^"]*)"/g;
+const NAMED_IMPORT = /import \{([^}]*)\} from "(@touchmark\/(?:tasks|importer|agent)[^"]*)"/g;
 
 function textOf(path: string): string {
   return readFileSync(join(ROOT, path), "utf8");
 }
 
-/** The last column of the README's table of exports. */
+/** The last column of the READMEs' tables of exports. */
 function documentedNames(specifier: string): readonly string[] {
-  return textOf("packages/tasks/README.md")
-    .split("\n")
+  return PACKAGES.flatMap((name) => textOf(`packages/${name}/README.md`).split("\n"))
     .filter((row) => row.startsWith(`| \`${specifier}\` |`))
     .flatMap((row) => row.split("|").at(-2)?.match(/\w+/g) ?? []);
 }
@@ -51,7 +51,7 @@ test("guides, examples and the installation tests import only public names", asy
   const specifiers = ENTRIES.map((it) => it.specifier);
   for (const path of globSync(USER_CODE, { cwd: ROOT }).filter((it) => it !== DOMAIN_GUIDE)) {
     const text = textOf(path);
-    for (const specifier of text.match(/(?<=")@touchmark\/tasks[^"]*/g) ?? [])
+    for (const specifier of text.match(/(?<=")@touchmark\/(?:tasks|importer|agent)[^"]*/g) ?? [])
       expect(specifiers, path).toContain(specifier);
     for (const [, list = "", specifier = ""] of text.matchAll(NAMED_IMPORT))
       for (const name of list.replaceAll(/\b(?:type|as) \w+/g, "").match(/\w+/g) ?? [])

@@ -1,6 +1,6 @@
 import { shownField, shownJson } from "@touchmark/client/text";
+import { loadAllTasks, withTaskNames } from "@touchmark/importer/internal/catalog";
 import { catalog, orders, registry } from "@touchmark/state";
-import { loadAllTasks, withTaskNames } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { namesOperation } from "../support/guides/vocabulary.ts";
 

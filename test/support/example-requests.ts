@@ -7,6 +7,7 @@ import type { JsonSchema } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { idToText, toJson } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
+import { DOMAINS, loadAllTasks } from "@touchmark/importer/internal/catalog";
 import type { taskAndReadRoutes } from "@touchmark/integrations";
 import { catalog, hasColumns, isLinked, lots } from "@touchmark/state";
 import {
@@ -16,7 +17,6 @@ import {
   type TaskClient,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { DOMAINS, loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { stl } from "./guides/sample-files.ts";

@@ -1,5 +1,5 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
-import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
+import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import { listsOf, readsOf } from "@touchmark/tasks/internal/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";

@@ -51,7 +51,7 @@ test("every task or command that the SDK suggests exists", () => {
 });
 
 test("the SDK's tasks contain no command text outside their examples", () => {
-  const found = textsOf("packages/tasks/src/**/*.ts").flatMap(([path, text]) =>
+  const found = textsOf("packages/{tasks,importer,agent}/src/**/*.ts").flatMap(([path, text]) =>
     text
       .replaceAll(/examples?: (?:\[[^\]]*\]|.*)|\/\*[\s\S]*?\*\/|\/\/.*/g, "")
       .split("\n")

@@ -5,7 +5,7 @@
 import { INBOX_ACTIONS } from "@touchmark/api";
 import { shellQuote } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
-import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, findTask, loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { inboxSuggestions } from "@touchmark/tasks/internal/views";
 import type { Command } from "commander";
 import { expect, test } from "vitest";

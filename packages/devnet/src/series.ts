@@ -4,9 +4,9 @@ import { isOnlyUnsealed, NodePassportSource, readPassport } from "@touchmark/cli
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { type Amount, type Id, idToText, must, Quantity } from "@touchmark/core";
+import { importParts } from "@touchmark/importer";
 import { parseToken } from "@touchmark/state";
 import { acceptAnyTerms, type Input, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
-import { importParts } from "@touchmark/tasks/imports";
 import { createBatch, piecesOfLot } from "@touchmark/tasks/internal/production";
 import { createPart, setBill, sharePart } from "@touchmark/tasks/parts";
 import {

@@ -1,5 +1,5 @@
+import { importParts } from "@touchmark/importer";
 import { EPCIS_CONTEXT, searchTermsOf } from "@touchmark/standards";
-import { importParts } from "@touchmark/tasks/imports";
 import { jsonIn, parser, type Target } from "../../../test/support/fuzz/target.ts";
 import { captureContent, parseCapture } from "../src/epcis/capture-file.ts";
 import { HttpError } from "../src/server/http-error.ts";

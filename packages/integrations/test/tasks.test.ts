@@ -1,6 +1,6 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
+import { importParts } from "@touchmark/importer";
 import { bids } from "@touchmark/state";
-import { importParts } from "@touchmark/tasks/imports";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
 import { expect, test } from "vitest";

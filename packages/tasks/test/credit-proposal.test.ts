@@ -5,7 +5,7 @@ import {
   type EarlierCredit,
   proposeCredits,
   uncreditedGoods,
-} from "../src/purchasing/credit-proposal.ts";
+} from "../src/shared/purchasing/credit-proposal.ts";
 
 /** 100 pieces of the first item at 10 cents, and 3 of the second at a third of a euro. */
 function account(cents = 0, pieces = 0) {

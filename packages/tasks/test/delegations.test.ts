@@ -1,7 +1,7 @@
 import { toId } from "@touchmark/core";
 import { type Keyspace, participants } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { provenDelegation } from "../src/identity/delegations.ts";
+import { provenDelegation } from "../src/domains/identity/delegations.ts";
 
 const accountOf = (n: number) => toId("acct", new Uint8Array(20).fill(n));
 

@@ -1,6 +1,6 @@
 import { Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { inParts } from "../src/messages/evidence.ts";
+import { inParts } from "../src/domains/messages/evidence.ts";
 
 const accountOf = (n: number) => toId("acct", new Uint8Array(20).fill(n));
 const [BUYER, MAKER, STAFF] = [accountOf(1), accountOf(2), accountOf(3)];

@@ -2,7 +2,7 @@ import { ContentError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { ROLES, registry, roleCovers, STAFF_ROLES, type StaffRole } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { loadAllTasks } from "../src/domains.ts";
+import { loadAllTasks } from "../../../test/support/all-tasks.ts";
 import { ROWS } from "../src/fields/rows.ts";
 import {
   bestMatches,

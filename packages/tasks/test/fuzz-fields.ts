@@ -1,13 +1,13 @@
 /** Fuzz targets for the text and the JSON files that tasks take as input. */
 import { InputError } from "@touchmark/client";
 import { type Prng, utf8ToBytes } from "@touchmark/core";
+import { loadAllTasks } from "../../../test/support/all-tasks.ts";
 import { jsonFile, parser, randomJson, type Target } from "../../../test/support/fuzz/target.ts";
-import { loadAllTasks } from "../src/domains.ts";
+import { networkSchema, parseNetworkFile } from "../src/domains/governance/network-file.ts";
+import { founderFile, parseFounderRequest, requestFile } from "../src/domains/governance/operator-request.ts";
+import { parseReadings, signedReadingSchema } from "../src/domains/service/meters.ts";
 import { keyRequestSchema, parseKeyRequest } from "../src/fields/key-requests.ts";
-import { networkSchema, parseNetworkFile } from "../src/governance/network-file.ts";
-import { founderFile, parseFounderRequest, requestFile } from "../src/governance/operator-request.ts";
 import type { FieldContext } from "../src/runtime/field.ts";
-import { parseReadings, signedReadingSchema } from "../src/service/meters.ts";
 import { offlineClient } from "./offline-client.ts";
 
 const client = offlineClient();

@@ -1,21 +1,19 @@
-import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { toId, utf8ToBytes } from "@touchmark/core";
+import { toId } from "@touchmark/core";
 import { PIECES_MAX, ssccOf, toPositions } from "@touchmark/state";
 import { numbered, parser, type Target } from "../../../test/support/fuzz/target.ts";
-import { STOCK_SHEET, workbook } from "../../../test/support/workbook.ts";
-import { parseEmail } from "../src/identity/registrar-api.ts";
-import { BILLS } from "../src/imports/bills.ts";
-import type { Layout } from "../src/imports/mapping.ts";
-import { readRows } from "../src/imports/read-rows.ts";
-import { checkEach } from "../src/imports/row.ts";
-import { findPayInReferences, payInReference } from "../src/payments/bank-protocol.ts";
-import { expandSerials, parseSerialLines } from "../src/production/serials.ts";
-import { differencesOf } from "../src/purchasing/differences.ts";
-import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/purchasing/packing.ts";
-import { checkPackingList, decodePackingList, encodePackingList } from "../src/purchasing/packing-list.ts";
-import { parseSscc } from "../src/purchasing/sscc.ts";
-import { parseTermsFile } from "../src/trade/terms-file.ts";
+import { parseEmail } from "../src/domains/identity/registrar-api.ts";
+import { findPayInReferences, payInReference } from "../src/domains/payments/bank-protocol.ts";
+import { expandSerials, parseSerialLines } from "../src/domains/production/serials.ts";
+import { differencesOf } from "../src/domains/purchasing/differences.ts";
+import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/domains/purchasing/packing.ts";
+import { parseSscc } from "../src/domains/purchasing/sscc.ts";
+import { parseTermsFile } from "../src/domains/trade/terms-file.ts";
+import {
+  checkPackingList,
+  decodePackingList,
+  encodePackingList,
+} from "../src/shared/purchasing/packing-list.ts";
 
 const code = (number: number) => ssccOf("095299990000000", number);
 const goods: readonly Goods[] = [
@@ -47,21 +45,6 @@ const scattered = pallets.map((it) => ({
     })),
   })),
 }));
-
-const LAYOUT: Layout = { kind: "stock", required: ["part"], optional: ["quantity", "expires"] };
-const TABLE = `id,part,quantity,expires\n1,"[A], b",1.5 kg,31.01.2027\n2,${"a".repeat(60)}!,1 000,2027-01-31\n`;
-const MAPPING = `stock:
-  joins:
-    j1: { file: a.csv, from: id }
-  fields:
-    part: { from: j1.part | part, extract: '[*]', values: { A: B } }
-`;
-
-async function readImport(bytes: Uint8Array, text: string) {
-  const source = { file: { name: "a.csv", source: bytesSource(bytes) }, mapping: { name: "a.yaml", text } };
-  const { rows } = await readRows(LAYOUT, source);
-  return await checkEach(rows, (it) => [it.amount("quantity"), it.date("expires", "end")]);
-}
 
 export const TASKS_TARGETS: readonly Target[] = [
   parser(
@@ -95,18 +78,7 @@ export const TASKS_TARGETS: readonly Target[] = [
     [`Invoice 7 ${payInReference(toId("acct", new Uint8Array(20)))}`],
     (text) => findPayInReferences([text])[0],
   ),
-  parser("import-table", [TABLE], (_, bytes) => readImport(bytes, MAPPING)),
-  parser("import-workbook", [workbook(STOCK_SHEET)], (_, bytes) => readImport(bytes, "")),
-  parser("import-sheet", [STOCK_SHEET], (text) => readImport(workbook(text), "")),
-  parser(
-    "import-bill",
-    ["Level,Part,Qty\n0,T,\n1,S,2x\n2,A,3 m\n", "Ref,Value,Footprint\nR1-R3,1k,F\n"],
-    (_, bytes) => readRows(BILLS, { file: { name: "a.csv", source: bytesSource(bytes) } }),
-  ),
   parser("serial-ranges", ["A\nSN-001..SN-500\n1..9000\n"], (text) => expandSerials(parseSerialLines(text)), [
     "1..65536\n".repeat(10_000),
-  ]),
-  parser("import-mapping", [MAPPING], (text) => readImport(utf8ToBytes(TABLE), text), [
-    MAPPING.replace("[*]", "^(a+)*$"),
   ]),
 ];

@@ -1,10 +1,10 @@
 import { idToText, must, toId } from "@touchmark/core";
 import { type Keyspace, outsideDeliveries, recallCounts, recallMarks } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
-import { PartnerList } from "../src/files/partner-list.ts";
-import { acknowledgeReceivedLots } from "../src/production/lot-recalls.ts";
-import { recalledDeliveries } from "../src/purchasing/delivery-lookup.ts";
+import { acknowledgeReceivedLots } from "../src/domains/production/lot-recalls.ts";
+import { recalledDeliveries } from "../src/domains/purchasing/delivery-lookup.ts";
 import { checkedWarningLines } from "../src/records/warnings.ts";
+import { PartnerList } from "../src/shared/files/partner-list.ts";
 
 const bytesOf = (n: number) => new Uint8Array(20).fill(n);
 

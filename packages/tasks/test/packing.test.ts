@@ -2,16 +2,16 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { must } from "@touchmark/core";
 import { ssccOf } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { differencesOf } from "../src/purchasing/differences.ts";
-import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/purchasing/packing.ts";
+import { differencesOf } from "../src/domains/purchasing/differences.ts";
+import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/domains/purchasing/packing.ts";
+import { parseSscc } from "../src/domains/purchasing/sscc.ts";
 import {
   checkPackingList,
   decodePackingList,
   encodePackingList,
   type Pallet,
   subtractContents,
-} from "../src/purchasing/packing-list.ts";
-import { parseSscc } from "../src/purchasing/sscc.ts";
+} from "../src/shared/purchasing/packing-list.ts";
 
 /** GS1's own example. */
 const SSCC = "106141412345678908";

@@ -1,6 +1,6 @@
 import { ZERO_DIGEST } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
-import { PartnerList } from "../src/files/partner-list.ts";
+import { PartnerList } from "../src/shared/files/partner-list.ts";
 
 /** The first read finds no list, so the list has a key of its own. */
 function readableList(): Promise<PartnerList> {

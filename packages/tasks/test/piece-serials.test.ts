@@ -1,6 +1,6 @@
 import { patternOf } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { checkSerials, expandSerials } from "../src/production/serials.ts";
+import { checkSerials, expandSerials } from "../src/domains/production/serials.ts";
 
 test("a range keeps its padding and suffix, and must be ascending and written in full", () => {
   expect(expandSerials(["X", "A7-09b..A7-11b", "9..10"])).toEqual([

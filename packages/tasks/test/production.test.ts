@@ -2,9 +2,9 @@ import { parseNamedMeasurement } from "@touchmark/client/text";
 import { Nanos, Quantity, toId } from "@touchmark/core";
 import { materialLine, partLine } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { compareWithTolerances } from "../src/production/inspections.ts";
-import { planConsumption, planReservations, type Stock } from "../src/production/job-materials.ts";
-import { nextSerials, serialPrefixOf } from "../src/production/serials.ts";
+import { compareWithTolerances } from "../src/domains/production/inspections.ts";
+import { planConsumption, planReservations, type Stock } from "../src/domains/production/job-materials.ts";
+import { nextSerials, serialPrefixOf } from "../src/domains/production/serials.ts";
 
 const PLA = [
   {

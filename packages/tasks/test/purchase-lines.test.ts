@@ -1,6 +1,6 @@
 import { PURCHASE_LINES_MAX } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { linesField } from "../src/purchasing/purchase-fields.ts";
+import { linesField } from "../src/domains/purchasing/purchase-fields.ts";
 import type { FieldContext } from "../src/runtime/field.ts";
 
 test("more lines than an order can have are refused before any is looked up", async () => {

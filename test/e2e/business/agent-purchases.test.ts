@@ -1,5 +1,6 @@
 /** Mia's agent buys material and inspections with a limited key, on an in-process chain in members mode. */
 
+import { Agent, type AgentEvent, readPolicy } from "@touchmark/agent";
 import { getInbox } from "@touchmark/api";
 import { Api } from "@touchmark/client";
 import { bytesSource, parseMaterial, parseProcessStep } from "@touchmark/client/files";
@@ -8,7 +9,6 @@ import { Amount, bytesToHex, DAY, Duration, type Id, idToText, must, utf8ToBytes
 import { appointAgent, offerMaterial, publishProduct, publishRateCards } from "@touchmark/devnet";
 import { lots, type Op, orders, purchaseOrders, purchaseReferences, standardCodes } from "@touchmark/state";
 import { memoryStore, TaskClient } from "@touchmark/tasks";
-import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { createCertificate } from "@touchmark/tasks/certification";
 import { createDesign, grantLicence } from "@touchmark/tasks/designs";
 import { inspectUnits } from "@touchmark/tasks/production";

@@ -1,12 +1,12 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 
+import { Agent, type AgentEvent, readPolicy } from "@touchmark/agent";
 import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 import { Api, ApiError, op } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
 import { publishProduct } from "@touchmark/devnet";
 import { installedLine, numberOfKey, orders, PAY_IN_FULL, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
-import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
 import {
   acceptOrder,

@@ -1,10 +1,10 @@
 /** Tasks and records over HTTP. */
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
+import { Row } from "@touchmark/importer/internal";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { catalog, hasColumns, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
-import { Row } from "@touchmark/tasks/internal/imports";
 import { readAddress } from "@touchmark/tasks/internal/messages";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { Amount, idToText } from "@touchmark/core";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { fillInboxPage } from "../../support/small-holds.ts";

@@ -1,5 +1,5 @@
+import { loadTasks, DOMAINS as TASK_DOMAINS } from "@touchmark/importer/internal/catalog";
 import { OPTIONAL_DOMAINS, registry } from "@touchmark/state";
-import { loadTasks, DOMAINS as TASK_DOMAINS } from "@touchmark/tasks/internal/domains";
 import type { Boundary } from "./crossings.ts";
 
 type Domain = (typeof OPTIONAL_DOMAINS)[number];

@@ -1,8 +1,8 @@
 /** The stories in which a recall stops goods. */
 import { Api, type Fetch } from "@touchmark/client";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { type Summary, TaskClient } from "@touchmark/tasks";
 import { performTask } from "@touchmark/tasks/internal";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { despatchShipment } from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
 import { TestServer } from "../../e2e/integrations/support/server.ts";

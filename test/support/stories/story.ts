@@ -7,9 +7,9 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { systemTimer } from "@touchmark/client";
 import { durationFromText, MILLISECOND, must } from "@touchmark/core";
+import { DOMAINS, type DomainName, loadTasks } from "@touchmark/importer/internal/catalog";
 import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName, loadTasks } from "@touchmark/tasks/internal/domains";
 import {
   type AnyRead,
   type Outputs,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
+import { IMPORTERS } from "@touchmark/importer/internal";
 import { performTask } from "@touchmark/tasks";
-import { IMPORTERS } from "@touchmark/tasks/internal/imports";
 import { commands } from "../session/command.ts";
 import { printReport, taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";

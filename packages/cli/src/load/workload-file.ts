@@ -19,6 +19,7 @@ const SDK: Readonly<Record<string, () => Promise<object>>> = {
   "client/native": () => import("@touchmark/client/native"),
   "client/text": () => import("@touchmark/client/text"),
   core: () => import("@touchmark/core"),
+  importer: () => import("@touchmark/importer"),
   state: () => import("@touchmark/state"),
   tasks: () => import("@touchmark/tasks"),
   "tasks/labels": () => import("@touchmark/tasks/labels"),

@@ -1,11 +1,11 @@
 /** Runs a maker unattended. */
 
+import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/agent";
 import { Journal } from "@touchmark/client/native";
 import { shortIdText } from "@touchmark/client/text";
 import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import type { TaskClientOptions } from "@touchmark/tasks";
-import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
 import { command, KEY_FLAG } from "../session/command.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import type { Invocation } from "../session/invocation.ts";

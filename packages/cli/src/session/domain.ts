@@ -1,4 +1,4 @@
-import type { DomainName } from "@touchmark/tasks/internal/domains";
+import type { DomainName } from "@touchmark/importer/internal/catalog";
 import type { AddCommands } from "./command.ts";
 
 export interface TopLevelCommand {

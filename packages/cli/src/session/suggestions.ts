@@ -3,8 +3,8 @@
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { ModuleError } from "@touchmark/client/native";
 import { shellQuote, shortIdText } from "@touchmark/client/text";
+import { findTask, withTaskNames } from "@touchmark/importer/internal/catalog";
 import { type AnyField, suggestedEntries } from "@touchmark/tasks/internal";
-import { findTask, withTaskNames } from "@touchmark/tasks/internal/domains";
 import { CliError } from "../terminal/errors.ts";
 
 /** Interactive zsh has no comments by default, so the text keeps only characters that no shell interprets. */

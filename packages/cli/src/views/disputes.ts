@@ -1,8 +1,8 @@
 /** `dispute create` and `dispute rule`. Each runs the task `dispute.VERB.KIND` of the domain that has the record. */
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import { type AnyTask, recordFieldOf } from "@touchmark/tasks/internal";
-import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
 import { Argument, Command, Option } from "commander";
 import { addCommand } from "../session/command.ts";
 import type { SessionOf } from "../session/session.ts";

@@ -1,4 +1,4 @@
-import type { DomainName } from "@touchmark/tasks/internal/domains";
+import type { DomainName } from "@touchmark/importer/internal/catalog";
 import type { Demo } from "./demo.ts";
 
 export interface Domain {

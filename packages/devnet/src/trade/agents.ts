@@ -1,10 +1,10 @@
 /** What an agent needs on a devnet: its key, its loop, and a supplier of material. */
 
 import { randomBytes } from "node:crypto";
+import { Agent, type AgentEvent, readPolicy } from "@touchmark/agent";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, Duration, type Id } from "@touchmark/core";
 import { memoryStore, TaskClient } from "@touchmark/tasks";
-import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { appointStaff } from "@touchmark/tasks/identity";
 import { shareOrderMessages } from "@touchmark/tasks/messages";
 import { createPart, sharePart } from "@touchmark/tasks/parts";

@@ -1,11 +1,11 @@
 /** The second part of the factory demo. An agent without material takes a shop order to a sealed product. */
 
+import type { AgentEvent } from "@touchmark/agent";
 import { getInbox, type InboxAction } from "@touchmark/api";
 import { parseMaterial, parseProcessStep } from "@touchmark/client/files";
 import { NodePassportSource, readPassport } from "@touchmark/client/light";
 import { Amount, bytesToHex, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { isEventName, orders, purchaseReferences } from "@touchmark/state";
-import type { AgentEvent } from "@touchmark/tasks/agent";
 import { readUnitProcess, TaskClient, unitProcessLines } from "@touchmark/tasks/internal";
 import { buyPart, designGoods, Market } from "@touchmark/tasks/internal/shop";
 import { inspectUnits } from "@touchmark/tasks/production";

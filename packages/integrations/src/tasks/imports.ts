@@ -1,9 +1,9 @@
 /** The server's side of an import. A worker reads the file and the ledger, and the server only signs and stores. */
 import type { Outcome, RunEntries, RunOutbox } from "@touchmark/client";
 import type { TrustPoint } from "@touchmark/client/light";
+import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import type { AnyTask } from "@touchmark/tasks";
 import type { TaskClient } from "@touchmark/tasks/internal";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
 import type { ImportJobs } from "./import-pool-worker.ts";
 import type { PerformTask, TaskCall } from "./perform.ts";

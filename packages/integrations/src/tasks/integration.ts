@@ -3,8 +3,8 @@
 import { JSON_TYPE } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { DOMAINS, findTask, loadTasks } from "@touchmark/importer/internal/catalog";
 import { APPROVAL_PENDING } from "@touchmark/tasks";
-import { DOMAINS, findTask, loadTasks } from "@touchmark/tasks/internal/domains";
 import { listsOf, readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { Requests } from "../journal/requests.ts";

@@ -20,6 +20,7 @@ import {
   Quantity,
   type Shape,
 } from "@touchmark/core";
+import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import {
   currencyCode,
   designVersions,
@@ -31,7 +32,6 @@ import {
   unitPrice,
 } from "@touchmark/state";
 import { currencyOfRecord, type TaskClient } from "@touchmark/tasks/internal";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { purchaseCurrency } from "@touchmark/tasks/internal/purchasing";
 import { type FormatSchemas, jsonOf, type Outputs } from "@touchmark/tasks/internal/reads";
 import { apiName, isQuantityName } from "./names.ts";

@@ -3,6 +3,7 @@ import { type JsonSchema, pascalCase } from "@touchmark/api";
 import { TransactionError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { idToText, type Json, toJson } from "@touchmark/core";
+import { withTaskNames } from "@touchmark/importer/internal/catalog";
 import { type Op, participants, registry, roleCovers } from "@touchmark/state";
 import {
   type AnyTask,
@@ -16,7 +17,6 @@ import {
   TaskClient,
   type TaskClientOptions,
 } from "@touchmark/tasks/internal";
-import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { completeSummaries } from "@touchmark/tasks/internal/operations";
 import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
 import { isCaptureType } from "../epcis/capture-signature.ts";

@@ -25,6 +25,7 @@ import {
   toJson,
   tuple,
 } from "@touchmark/core";
+import { DOMAINS, type DomainName } from "@touchmark/importer/internal/catalog";
 import {
   catalog,
   choice,
@@ -37,7 +38,6 @@ import {
   purchaseOrders,
 } from "@touchmark/state";
 import { participantName, recordName, resolveVersion, TaskClient } from "@touchmark/tasks/internal";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import { revealPrices } from "@touchmark/tasks/internal/purchasing";
 import {
   type EntityList,

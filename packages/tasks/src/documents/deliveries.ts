@@ -3,7 +3,6 @@ import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { bytesToKey, type Id, must } from "@touchmark/core";
 import type { Parties } from "@touchmark/standards/parties";
-import { PartnerList } from "../files/partner-list.ts";
 import {
   type DeliveryRow,
   deliveryRows,
@@ -11,10 +10,11 @@ import {
   isOutstanding,
   quantityBack,
   recalledDeliveries,
-} from "../purchasing/delivery-lookup.ts";
+} from "../domains/purchasing/delivery-lookup.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDay } from "../runtime/summary.ts";
+import { PartnerList } from "../shared/files/partner-list.ts";
 import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument } from "./pdf.ts";
 import { sentGoodsTable } from "./sent-goods.ts";

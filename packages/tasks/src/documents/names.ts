@@ -2,8 +2,8 @@
 import type { Id } from "@touchmark/core";
 import { findParty, type Parties } from "@touchmark/standards/parties";
 import { designVersions, participants } from "@touchmark/state";
-import { partyOf } from "../invoices/purchase-charges.ts";
-import { addressLines } from "../messages/address-text.ts";
+import { partyOf } from "../domains/invoices/purchase-charges.ts";
+import { addressLines } from "../domains/messages/address-text.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 

@@ -4,12 +4,16 @@ import { formatMeasurement, formatMoney } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
 import type { Parties } from "@touchmark/standards/parties";
 import { isPurchaseOpen, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
-import { PartnerList } from "../files/partner-list.ts";
-import { pricedLines } from "../purchasing/prices.ts";
-import { describeOrderedLines } from "../purchasing/purchase-page.ts";
-import { describeReturn, type PurchaseReturns, readPurchaseReturns } from "../purchasing/purchase-returns.ts";
+import { describeOrderedLines } from "../domains/purchasing/purchase-page.ts";
+import {
+  describeReturn,
+  type PurchaseReturns,
+  readPurchaseReturns,
+} from "../domains/purchasing/purchase-returns.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDay } from "../runtime/summary.ts";
+import { PartnerList } from "../shared/files/partner-list.ts";
+import { pricedLines } from "../shared/purchasing/prices.ts";
 import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument, Table } from "./pdf.ts";
 

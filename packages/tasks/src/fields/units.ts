@@ -11,7 +11,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest } from "../runtime/task.ts";
+import { suggest } from "../runtime/task-runner.ts";
 import { participant, type RecordOptions, record } from "./records.ts";
 
 interface UnitOptions extends Omit<RecordOptions<"unit", PublicUnit>, "find"> {

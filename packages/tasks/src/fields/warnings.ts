@@ -5,8 +5,9 @@ import { isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import { acknowledgementOfUnit, hasFailedInspection } from "@touchmark/state";
 import { namedUnits } from "../records/production-names.ts";
-import type { Summary, TaskClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import type { Summary } from "../runtime/summary.ts";
 import { field } from "./field.ts";
 
 export const acknowledgeWarningsField = field.flag(

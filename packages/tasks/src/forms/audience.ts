@@ -1,5 +1,5 @@
 import { ROLES, type Role, registry, roleCovers, type StaffRole } from "@touchmark/state";
-import type { AnyTask } from "../runtime/task.ts";
+import type { AnyTask } from "../runtime/task-runner.ts";
 
 /** A company that has only these roles oversees the trade of others. */
 const OVERSEERS: readonly Role[] = [

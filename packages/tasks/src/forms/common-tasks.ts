@@ -1,5 +1,5 @@
 /** The few tasks that a user is shown without asking. The others are on their records' pages, and in the search. */
-import type { AnyTask } from "../runtime/task.ts";
+import type { AnyTask } from "../runtime/task-runner.ts";
 import { isTaskFor } from "./audience.ts";
 
 export const TASKS_SHOWN_MAX = 25;

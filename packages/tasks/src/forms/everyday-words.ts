@@ -1,5 +1,5 @@
 /** Finds tasks and pages by the words that people know from other systems. */
-import type { AnyTask } from "../runtime/task.ts";
+import type { AnyTask } from "../runtime/task-runner.ts";
 import { COMMON_TASKS } from "./common-tasks.ts";
 import { bestMatches, wordsOf } from "./matching.ts";
 

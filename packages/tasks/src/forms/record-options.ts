@@ -30,12 +30,11 @@ import {
   type Role,
   unitOfVersion,
 } from "@touchmark/state";
+import { MEMBER_SUFFIX } from "../domains/files/partner-field.ts";
+import { totalsOf } from "../domains/production/lists.ts";
+import { readWholeBatch, reportedBatchesOf } from "../domains/production/whole-batch.ts";
+import { describeSteps } from "../domains/purchasing/subcontracted-steps.ts";
 import { DOMAINS } from "../domains.ts";
-import { MEMBER_SUFFIX } from "../files/partner-field.ts";
-import { PartnerList } from "../files/partner-list.ts";
-import { totalsOf } from "../production/lists.ts";
-import { readWholeBatch, reportedBatchesOf } from "../production/whole-batch.ts";
-import { describeSteps } from "../purchasing/subcontracted-steps.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
@@ -46,6 +45,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { PartnerList } from "../shared/files/partner-list.ts";
 import { dealFacts } from "../views/inbox-text.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches, exactFirst, isExactName } from "./matching.ts";

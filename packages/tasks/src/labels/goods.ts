@@ -7,16 +7,16 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, must } from "@touchmark/core";
 import { labelUrl } from "@touchmark/standards/digital-link";
 import { batches, isGs1Text, lots, type Shipment, tokenToText } from "@touchmark/state";
-import { piecesOfLot } from "../production/pieces.ts";
-import { describeContent } from "../purchasing/packing.ts";
-import type { Content } from "../purchasing/packing-list.ts";
-import { readPacking } from "../purchasing/shipment-page.ts";
+import { piecesOfLot } from "../domains/production/pieces.ts";
+import { describeContent } from "../domains/purchasing/packing.ts";
+import { readPacking } from "../domains/purchasing/shipment-page.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findPiece } from "../records/serial-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Content } from "../shared/purchasing/packing-list.ts";
 import type { Item, LogisticUnit } from "./layout.ts";
 
 /** The lot with this id, or all of the caller's lots with this batch number or material. */

@@ -2,8 +2,8 @@
 import { InputError } from "@touchmark/client";
 import { utf8ToBytes } from "@touchmark/core";
 import { PIECES_MAX, shipments } from "@touchmark/state";
-import { expandSerials } from "../production/serials.ts";
-import { findShipment } from "../purchasing/shipment-page.ts";
+import { expandSerials } from "../domains/production/serials.ts";
+import { findShipment } from "../domains/purchasing/shipment-page.ts";
 import { candidates, preferring } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { findLots, logisticUnits, lotItems, pieceItem, unitItem } from "./goods.ts";

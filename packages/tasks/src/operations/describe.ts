@@ -3,10 +3,11 @@
 import { operationPurpose, printable } from "@touchmark/client/text";
 import { must, Quantity, type Shape } from "@touchmark/core";
 import { type Op, type ProofPurpose, registry } from "@touchmark/state";
-import { readPackingList } from "../purchasing/packing-list.ts";
-import { readableLines, totalsOf } from "../purchasing/purchase-page.ts";
 import { withRequested } from "../records/used-goods.ts";
-import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Summary, SummaryLine } from "../runtime/summary.ts";
+import { readPackingList } from "../shared/purchasing/packing-list.ts";
+import { readableLines, totalsOf } from "../shared/purchasing/purchase-lines.ts";
 import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
 import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";

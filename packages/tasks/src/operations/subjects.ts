@@ -16,12 +16,12 @@ import {
   shipmentPrices,
   unitOfVersion,
 } from "@touchmark/state";
-import { PartnerList } from "../files/partner-list.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { currencyOfRecord } from "../runtime/input.ts";
+import { PartnerList } from "../shared/files/partner-list.ts";
 
 export type Values = Readonly<Record<string, unknown>>;
 

@@ -47,7 +47,7 @@ export async function applicationItems(
   ) {
     return [];
   }
-  const { applicationId, listApplications } = await import("../identity/applications.ts");
+  const { applicationId, listApplications } = await import("../domains/identity/applications.ts");
   return (await listApplications(client, signer)).map((it) => ({
     action: "application.decide",
     record: applicationId(it),
@@ -69,7 +69,7 @@ async function withRequestName(client: TaskClient, item: InboxItem): Promise<Inb
   const id = idFromText("aprq", item.record);
   const request = isRejection(id) ? undefined : await unlessUnreadable(client.get(approvalRequests, id));
   if (request === undefined) return item;
-  const { requestName } = await import("../identity/approvals.ts");
+  const { requestName } = await import("../domains/identity/approvals.ts");
   return { ...item, name: requestName(request) };
 }
 

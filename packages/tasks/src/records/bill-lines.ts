@@ -1,10 +1,17 @@
 /** Reads a version's bill, with the names that people know its items by. */
+
+import { ignoreDenial } from "@touchmark/client";
+import { PIECES } from "@touchmark/client/files";
+import { formatMeasurement } from "@touchmark/client/text";
 import { bytesToKey, type Id, must, type Nanos } from "@touchmark/core";
 import {
   type BillLine,
   type BillLines,
   bills,
   designVersions,
+  isListed,
+  type Material,
+  materialsOf,
   type SupplyKind,
   unitOfVersion,
   type Version,
@@ -61,4 +68,31 @@ export async function addRevisions<L extends BillLine>(
     );
   }
   return withRevisions(lines, candidates, (id) => must(records.get(bytesToKey(id)), "a version"), fixedAt);
+}
+
+export interface BillOfMaterials {
+  /** The lines that name a version. Empty unless the caller may read the bill. */
+  readonly parts: readonly NamedLine[];
+  readonly materials: readonly Material[];
+}
+
+export async function readBill(client: TaskClient, id: Id<"vers">): Promise<BillOfMaterials> {
+  const version = await client.require(designVersions, id);
+  // The public summary is enough for the shop's simple designs.
+  const bill =
+    version.hasBill || !isListed(version) ? await client.get(bills, id).catch(ignoreDenial) : undefined;
+  if (bill === undefined) return { parts: [], materials: version.materials };
+  const parts = await nameLines(
+    client,
+    bill.lines.filter((it) => it.item.kind === "version"),
+  );
+  return { parts, materials: materialsOf(bill.lines) };
+}
+
+/** For example "2", or "1m to 1.2m per 10 (optional)". */
+export function lineQuantityText({ min, max, per, unit, isOptional }: NamedLine): string {
+  const bounds = [...new Set([min, max])].map((it) =>
+    unit === PIECES ? `${it}` : formatMeasurement(it, unit),
+  );
+  return `${bounds.join(" to ")}${per === 1 ? "" : ` per ${per}`}${isOptional ? " (optional)" : ""}`;
 }

@@ -4,7 +4,7 @@ import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest } from "../runtime/task.ts";
+import { suggest } from "../runtime/task-runner.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findPart } from "./part-lookup.ts";

@@ -3,7 +3,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { isOrderEnded, orders, type Unit, units } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest } from "../runtime/task.ts";
+import { suggest } from "../runtime/task-runner.ts";
 
 async function wayToLive(client: TaskClient, id: Id<"unit">, { status, order: orderId }: Unit) {
   const unit = idToText("unit", id);

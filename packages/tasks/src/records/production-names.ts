@@ -34,7 +34,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest } from "../runtime/task.ts";
+import { suggest } from "../runtime/task-runner.ts";
 import {
   type Found,
   isIdPrefix,

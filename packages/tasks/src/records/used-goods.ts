@@ -18,10 +18,11 @@ import {
   type ShipmentItem,
   units,
 } from "@touchmark/state";
-import type { Summary, TaskClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
+import type { Summary } from "../runtime/summary.ts";
 import { formatDate } from "../runtime/summary.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { namedUnits } from "./production-names.ts";

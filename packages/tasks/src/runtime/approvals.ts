@@ -15,7 +15,6 @@ import {
   registry,
   requestedOperations,
 } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
 import {
@@ -26,6 +25,7 @@ import {
   needsApproval,
   type StepRequest,
 } from "./run.ts";
+import type { StepContext } from "./step-context.ts";
 import { moneyLine } from "./summary.ts";
 
 type Submit = (step: StepRequest) => Promise<StepReceipt>;
@@ -35,7 +35,7 @@ class RequestFailed extends Error {}
 
 /** A step whose request has been approved returns the receipt of the approver's transaction, so the task goes on. */
 export async function submitForCompany(
-  client: TaskClient,
+  client: StepContext,
   step: StepRequest,
   submit: Submit,
 ): Promise<StepReceipt> {
@@ -96,7 +96,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 } satisfies Record<GoodsEffectName, string>;
 
 async function askFor(
-  client: TaskClient,
+  client: StepContext,
   built: Awaited<ReturnType<BuildStep>>,
   refusal: TransactionError,
 ): Promise<Op> {
@@ -121,7 +121,7 @@ async function askFor(
 }
 
 async function outcomeOf(
-  client: TaskClient,
+  client: StepContext,
   step: StepRequest,
   requested: StepReceipt,
 ): Promise<StepReceipt> {
@@ -134,7 +134,7 @@ async function outcomeOf(
 }
 
 function notApproved(
-  client: TaskClient,
+  client: StepContext,
   { isOnly }: StepRequest,
   id: Id<"aprq">,
   { status, until }: ApprovalRequest,

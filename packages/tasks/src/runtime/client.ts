@@ -95,35 +95,16 @@ import {
   type StepRequest,
   storageName,
 } from "./run.ts";
+import type { Progress, StepContext } from "./step-context.ts";
 import { StorageWatch } from "./storage-watch.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
+import type { Summary } from "./summary.ts";
 import { requireAcceptedTerms } from "./terms.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {
   publicKey(): Promise<Uint8Array>;
   signer(): Promise<AsyncSigner>;
-}
-
-/** What the user agrees to before money moves. */
-export interface Summary {
-  /** For example "Order 3 × Wheel hub from mia". */
-  readonly title: string;
-  readonly lines: readonly SummaryLine[];
-  readonly notes?: readonly string[];
-  /** For example "Expired on 2027-01-31: RESIN, batch R7." */
-  readonly warnings?: readonly string[];
-  /** The step sends or consumes goods despite `warnings`. See the option `asksForAcknowledgement`. */
-  readonly needsAcknowledgement?: boolean;
-  /** From `termsDigest`, if the step accepts terms that another party sets. */
-  readonly terms?: string | undefined;
-}
-
-export interface SummaryLine {
-  /** For example "You pay" or "ada (royalty)". */
-  readonly label: string;
-  /** For example "7.50 EUR". */
-  readonly value: string;
 }
 
 /** A transaction that is about to be signed. */
@@ -150,13 +131,6 @@ export interface Prompt {
   /** The most likely choice is first. */
   readonly choices: readonly { readonly value: string; readonly label: string }[];
   readonly allowsOtherValues?: boolean;
-}
-
-export interface Progress {
-  /** The current activity, for example "Uploading hub.stl". */
-  readonly message: string;
-  readonly done?: number;
-  readonly total?: number;
 }
 
 /** The costly work on a file, other than measuring a model. A server runs it in a worker, or limits it. */
@@ -315,7 +289,7 @@ async function buildStep(build: BuildStep): Promise<BuiltStep> {
   return { ops: await finish(), finish };
 }
 
-export class TaskClient {
+export class TaskClient implements StepContext {
   readonly options: TaskClientOptions;
   readonly api: Api;
   readonly light: LightClient;

@@ -2,8 +2,8 @@
 
 import { previewError, type RunStore, type TransactionError } from "@touchmark/client";
 import type { Op, Preview } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
 import { explainRefusal } from "./refusals.ts";
+import type { StepContext } from "./step-context.ts";
 import { memoryStore } from "./store.ts";
 
 /** Thrown by a client with the `dryRun` option when it reaches a transaction. */
@@ -21,7 +21,7 @@ export class DryRunStop extends Error {
     this.refusal = refusal;
   }
 
-  static async after(client: TaskClient, ops: readonly Op[], preview: Preview): Promise<DryRunStop> {
+  static async after(client: StepContext, ops: readonly Op[], preview: Preview): Promise<DryRunStop> {
     if (preview.kind !== "refused") return new DryRunStop(ops, preview);
     return new DryRunStop(ops, preview, await explainRefusal(client, previewError(ops, preview.refusal)));
   }

@@ -4,7 +4,8 @@ import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { DomainName, Entity, Role } from "@touchmark/state";
-import type { SummaryLine, TaskClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
+import type { SummaryLine } from "./summary.ts";
 
 /** What a user enters for a field. A checkbox that is set has the text "true". */
 export type Entry = string | FileInput;

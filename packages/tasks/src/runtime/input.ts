@@ -3,9 +3,10 @@
 import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
-import type { SummaryLine, TaskClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
+import type { SummaryLine } from "./summary.ts";
 
 /** What a user entered, by field name. Empty text counts as left out. */
 export type Entries = Readonly<Record<string, Entry | readonly Entry[] | undefined>>;

@@ -2,7 +2,7 @@
 
 import { ApiError } from "@touchmark/client";
 import type { Keyspace } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
+import type { StepContext } from "./step-context.ts";
 
 export function isAccessDenied(error: unknown): boolean {
   return error instanceof ApiError && error.status === 403;
@@ -16,7 +16,7 @@ export function ignoreForbidden(error: unknown): undefined {
 
 /** Like `client.get`, but also undefined if the caller may not read the entry. */
 export function getIfReadable<K, V>(
-  client: TaskClient,
+  client: StepContext,
   space: Keyspace<K, V>,
   key: K,
 ): Promise<V | undefined> {

@@ -22,8 +22,8 @@ import {
   versions,
   withdrawn,
 } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
 import { ignoreForbidden } from "./ledger-reads.ts";
+import type { StepContext } from "./step-context.ts";
 
 export interface PreviewOptions extends Pick<PreviewRequest, "sender" | "for"> {
   /** The acting participant, if it is known. */
@@ -47,7 +47,7 @@ const RECHECK_DELAY_MS = 300;
 
 /** Predicts the result of the operations. The result is "unknown" whenever a refusal is in doubt. */
 export async function preview(
-  client: TaskClient,
+  client: StepContext,
   ops: readonly Op[],
   { sender, for: actor, account, likelyKeys = [] }: PreviewOptions,
 ): Promise<Preview> {
@@ -73,7 +73,7 @@ export async function preview(
   }
 }
 
-function readProven(client: TaskClient, wanted: readonly Uint8Array[]) {
+function readProven(client: StepContext, wanted: readonly Uint8Array[]) {
   return readProvenEntries(client, wanted).catch(ignoreForbidden);
 }
 

@@ -22,8 +22,8 @@ import {
   servers,
   TRADING_ROLES,
 } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
 import { nounOf } from "./ids.ts";
+import type { StepContext } from "./step-context.ts";
 import { formatDeadline } from "./summary.ts";
 
 type Details = TransactionError["details"];
@@ -53,7 +53,10 @@ const FIXES: ReadonlyMap<string, Suggestion> = new Map([
 ]);
 
 /** Rewrites the error's message, advice and fix, and returns the error. Its code and details stay as they are. */
-export async function explainRefusal(client: TaskClient, error: TransactionError): Promise<TransactionError> {
+export async function explainRefusal(
+  client: StepContext,
+  error: TransactionError,
+): Promise<TransactionError> {
   const details = (await unlessUnreadable(readableDetails(client, error.details))) ?? error.details;
   const { reason, advice, fix } = (await unlessUnreadable(explanationOf(client, error, details))) ?? {};
   const values = Object.entries(details).map(([name, value]) => `${nounOf({ noun: name })}: ${value}`);
@@ -73,11 +76,11 @@ export function unlessUnreadable<T>(read: Promise<T>): Promise<T | undefined> {
   });
 }
 
-function nameOf(client: TaskClient, id: Id<"acct">): Promise<string> {
+function nameOf(client: StepContext, id: Id<"acct">): Promise<string> {
   return provenName(client.light.chain, (space, key) => client.get(space, key), id);
 }
 
-async function readableDetails(client: TaskClient, { currency, ...rest }: Details): Promise<Details> {
+async function readableDetails(client: StepContext, { currency, ...rest }: Details): Promise<Details> {
   const readable: Record<string, string> = {};
   for (const [name, value] of Object.entries(rest)) {
     const account = idFromText("acct", value);
@@ -95,7 +98,7 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
 }
 
 async function explanationOf(
-  client: TaskClient,
+  client: StepContext,
   { code, operation, details: { currency, waitSeconds, domain } }: TransactionError,
   { participant, role, parameter, latest, until, amount, free, record }: Details,
 ): Promise<Explanation> {
@@ -140,18 +143,18 @@ async function explanationOf(
   }
 }
 
-async function notYours(client: TaskClient, operation: TransactionError["operation"]): Promise<Explanation> {
+async function notYours(client: StepContext, operation: TransactionError["operation"]): Promise<Explanation> {
   const who = registry.operations.find((it) => it.name === operation)?.who.replaceAll("`", "");
   const acting = `You are acting as ${await nameOf(client, await client.me())}.`;
   return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
 }
 
-async function notDelegated(client: TaskClient): Promise<Explanation> {
+async function notDelegated(client: StepContext): Promise<Explanation> {
   const by = client.options.for && (await nameOf(client, client.options.for));
   return { fix: by === undefined ? undefined : { task: "participant.delegation.create", by } };
 }
 
-async function pausedCurrency(client: TaskClient): Promise<Explanation> {
+async function pausedCurrency(client: StepContext): Promise<Explanation> {
   if ((await client.get(channelLink, SINGLETON_KEY))?.isClosed !== true) return {};
   return {
     reason: "the channel is closed, so its money can no longer move",
@@ -179,7 +182,7 @@ function usedUpBudget(waitSeconds = ""): Explanation {
 
 /** The proposal replaces all limits, so it repeats the others. Under a delegation, the sender's limits apply. */
 async function storageRaise(
-  client: TaskClient,
+  client: StepContext,
   name: "dailyBudgetMiB" | "stateQuotaMiB",
 ): Promise<Suggestion> {
   const account = (await client.holderOf(await client.publicKey())) ?? (await client.me());
@@ -207,7 +210,7 @@ function missingRole(participant: string, role: string): Explanation {
 }
 
 /** `needed` and `free` are formatted amounts. */
-export async function missingFunds(client: TaskClient, currency: string, needed: string, free: string) {
+export async function missingFunds(client: StepContext, currency: string, needed: string, free: string) {
   const { issuer, bridged } = await client.require(currencies, currency);
   const hasBank = (await client.get(servers, SINGLETON_KEY))?.some((it) =>
     equalBytes(it.participant, issuer),

@@ -16,9 +16,9 @@ import {
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
 import type { Op, Outflow } from "@touchmark/state";
-import type { Summary } from "./client.ts";
 import type { StepReceipt } from "./receipt.ts";
 import { getOrCreate } from "./store.ts";
+import type { Summary } from "./summary.ts";
 
 type Operations = Op | readonly Op[];
 

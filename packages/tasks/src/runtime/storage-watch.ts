@@ -3,8 +3,8 @@
 import { readSenderStorage, type SenderStorage, unsignedError } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
 import { explainRefusal } from "./refusals.ts";
+import type { StepContext } from "./step-context.ts";
 
 const WARNING_PERCENT = 80;
 const FULL_PERCENT = 100;
@@ -41,11 +41,11 @@ interface Step {
 }
 
 export class StorageWatch {
-  private readonly client: TaskClient;
+  private readonly client: StepContext;
   private readAt = 0;
   private warningCount = 0;
 
-  constructor(client: TaskClient) {
+  constructor(client: StepContext) {
     this.client = client;
   }
 

@@ -1,8 +1,28 @@
 import { MILLISECOND, type Nanos } from "@touchmark/core";
-import type { SummaryLine, TaskClient } from "./client.ts";
+
+/** What the user agrees to before money moves. */
+export interface Summary {
+  /** For example "Order 3 × Wheel hub from mia". */
+  readonly title: string;
+  readonly lines: readonly SummaryLine[];
+  readonly notes?: readonly string[];
+  /** For example "Expired on 2027-01-31: RESIN, batch R7." */
+  readonly warnings?: readonly string[];
+  /** The step sends or consumes goods despite `warnings`. See the option `asksForAcknowledgement`. */
+  readonly needsAcknowledgement?: boolean;
+  /** From `termsDigest`, if the step accepts terms that another party sets. */
+  readonly terms?: string | undefined;
+}
+
+export interface SummaryLine {
+  /** For example "You pay" or "ada (royalty)". */
+  readonly label: string;
+  /** For example "7.50 EUR". */
+  readonly value: string;
+}
 
 export async function moneyLine(
-  client: TaskClient,
+  client: { money(minorUnits: number, currency: string): Promise<string> },
   label: string,
   amount: number,
   currency: string,

@@ -1,7 +1,7 @@
 /** Binds a caller that reads no summary, such as a script, to the terms that it saw earlier. */
 import { InputError } from "@touchmark/client";
-import type { Summary } from "./client.ts";
 import { jsonDigest } from "./run.ts";
+import type { Summary } from "./summary.ts";
 
 /**
  * Pass everything that another party can change or replace, exactly as the step signs it. Pass the record's id too,

@@ -9,8 +9,8 @@ import {
 } from "@touchmark/api";
 import { type CurrencyFormat, displayUnitOf } from "@touchmark/client/text";
 import type { Characteristic } from "@touchmark/state";
-import { purchaseCurrency } from "../purchasing/prices.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { purchaseCurrency } from "../shared/purchasing/prices.ts";
 
 /** Control limits from fewer points are provisional. */
 export const CONTROL_POINTS_MIN = 20;

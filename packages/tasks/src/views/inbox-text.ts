@@ -4,12 +4,13 @@ import type { Deal, InboxAction, InboxItem } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
 import { entityOfId } from "@touchmark/client/text";
 import { bytesToKey } from "@touchmark/core";
-import { inboxText, loadAllTasks } from "../domains.ts";
+import { taskCatalog } from "../declarations/catalog.ts";
+import { DOMAINS, inboxText } from "../domains.ts";
 import { participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { shortId } from "../runtime/ids.ts";
-import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
+import { type AnyTask, recordFieldOf, suggest } from "../runtime/task-runner.ts";
 
 function takesRecord(task: AnyTask, record: string): boolean {
   if (recordFieldOf(task, record) !== undefined) return true;
@@ -29,6 +30,7 @@ export async function inboxSuggestions({
   const { commands = [], values } = inboxText(action);
   const rank = ({ name }: AnyTask) =>
     REFUSING_VERBS.findIndex((it) => name.startsWith(`${it}.`) || name.split(".").at(-1)?.startsWith(it));
+  const { loadAllTasks } = taskCatalog(Object.values(DOMAINS));
   const tasks = (await loadAllTasks())
     .filter((it) => it.inbox?.includes(action))
     .toSorted((a, b) => rank(a) - rank(b));

@@ -2,15 +2,15 @@ import { DESIGN_SORTS, INBOX_GROUPS, type Inbox, searchDesigns } from "@touchmar
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
+import { read } from "../declarations/read.ts";
+import { pageFields } from "../declarations/read-fields.ts";
 import { field } from "../fields/field.ts";
 import { priceField } from "../fields/transfer.ts";
 import { INBOX_GROUP_TITLES, readInbox } from "../overview/inbox.ts";
-import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
 import { resolveParticipant } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
-import { suggest } from "../runtime/task.ts";
+import { suggest } from "../runtime/task-runner.ts";
 import { inboxSuggestions, inboxSummary, withDealTexts } from "./inbox-text.ts";
 
 const ROWS = { default: 20, max: 100_000 };

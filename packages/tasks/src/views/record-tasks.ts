@@ -2,7 +2,7 @@ import { entityOfId } from "@touchmark/client/text";
 import type { TaskClient } from "../runtime/client.ts";
 import { currencyOfRecord, viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { type AnyTask, recordFieldOf } from "../runtime/task.ts";
+import { type AnyTask, recordFieldOf } from "../runtime/task-runner.ts";
 
 /** The tasks that the caller can start on a record. Some take the whole record, and some only its public part. */
 export async function tasksForRecord(client: TaskClient, text: string, tasks: readonly AnyTask[]) {

@@ -65,7 +65,7 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
 async function reasonOf(client: TaskClient, { by, owner, reason }: Readonly<Record<string, unknown>>) {
   if ((by ?? owner) instanceof Uint8Array && typeof reason === "string") return `reason: "${reason}"`;
   if (!(by instanceof Uint8Array && reason instanceof Uint8Array)) return undefined;
-  const { readPublicNote } = await import("../files/fetch-file.ts");
+  const { readPublicNote } = await import("../shared/files/fetch-file.ts");
   const text = await readPublicNote(client, toId("acct", by), toDigest(reason)).catch(() => undefined);
   return text && `reason: "${text}"`;
 }

@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { entityOfId, entityOfKind } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, must } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import { findShipment } from "../purchasing/shipment-page.ts";
+import { findShipment } from "../domains/purchasing/shipment-page.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { isIdPrefix, resolve, resolveParticipant } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";

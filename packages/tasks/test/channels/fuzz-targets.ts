@@ -1,7 +1,7 @@
 import { genesisSchema } from "@touchmark/state";
 import { jsonFile, randomJson, type Target } from "../../../../test/support/fuzz/target.ts";
-import { parseInvitation } from "../../src/channels/invitation.ts";
-import { requestFile, verifyChannelRequest } from "../../src/channels/request.ts";
+import { parseInvitation } from "../../src/domains/channels/invitation.ts";
+import { requestFile, verifyChannelRequest } from "../../src/domains/channels/request.ts";
 import { offlineClient } from "../offline-client.ts";
 
 const client = offlineClient();

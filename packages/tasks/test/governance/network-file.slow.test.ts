@@ -10,7 +10,7 @@ import {
   openLedgerSecret,
   parseNetworkFile,
   sealNetworkFile,
-} from "../../src/governance/network-file.ts";
+} from "../../src/domains/governance/network-file.ts";
 import {
   checkOperatorDetails,
   type OperatorDetails,
@@ -20,7 +20,7 @@ import {
   participantEntryOf,
   signFounderRequest,
   signOperatorRequest,
-} from "../../src/governance/operator-request.ts";
+} from "../../src/domains/governance/operator-request.ts";
 
 const newSigner = () => signerOf(newKey());
 

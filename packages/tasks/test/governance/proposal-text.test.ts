@@ -1,7 +1,7 @@
 import { Duration, SECOND } from "@touchmark/core";
 import { PARAMETERS, type Proposal } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { describeSettingDelay } from "../../src/governance/proposal-text.ts";
+import { describeSettingDelay } from "../../src/domains/governance/proposal-text.ts";
 
 test("E-10 a proposal says that a consensus setting applies later than its execution", () => {
   const value = { kind: "duration", value: Duration.of(SECOND) } as const;

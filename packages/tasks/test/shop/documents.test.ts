@@ -2,7 +2,7 @@ import { PDFDocument } from "@cantoo/pdf-lib";
 import { DAY, Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { documentToPdf, trueTypeFont } from "../../src/documents/internal.ts";
-import { arrivalTime } from "../../src/pricing/quote.ts";
+import { arrivalTime } from "../../src/shared/pricing/quote.ts";
 
 function slip(...cells: readonly string[]) {
   const table = { columns: [{ label: "Item", width: 1 }], rows: cells.map((it) => [it]) };

@@ -1,7 +1,7 @@
 import { MODEL_BYTES_MAX } from "@touchmark/client/files";
 import { toId } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
-import { downloadModel } from "../../src/pricing/price-check.ts";
+import { downloadModel } from "../../src/shared/pricing/price-check.ts";
 import { offlineClient } from "../offline-client.ts";
 
 test("attack: a buyer's file that is too large to measure is not downloaded", async () => {

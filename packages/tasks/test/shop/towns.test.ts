@@ -1,6 +1,6 @@
 import { assert } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { distanceKm, findTown, townsOf } from "../../src/pricing/towns.ts";
+import { distanceKm, findTown, townsOf } from "../../src/shared/pricing/towns.ts";
 
 test("a town is found in its own country, in any case and with or without accents", async () => {
   const names = [" dusseldorf ", "LÜBECK", "Paris", "Nowhere"];

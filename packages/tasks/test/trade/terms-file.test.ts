@@ -7,7 +7,7 @@ import {
   TERMS_PRESETS,
   termsTemplate,
   type WrittenTerms,
-} from "../../src/trade/terms-file.ts";
+} from "../../src/domains/trade/terms-file.ts";
 
 function itemsOf(terms: WrittenTerms) {
   return Object.fromEntries(Object.entries(terms).map(([key, { items }]) => [key, items]));

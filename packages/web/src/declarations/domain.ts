@@ -1,7 +1,7 @@
 /** What a domain adds to the web app. Every visitor loads all declarations, so they import their pages lazily. */
 import type { HoldPurpose, InboxAction, MovementReason } from "@touchmark/api";
+import type { DomainName } from "@touchmark/importer/internal/catalog";
 import type { ListedEntity, ParameterName } from "@touchmark/state";
-import type { DomainName } from "@touchmark/tasks/internal/domains";
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentType } from "preact";
 import type { Destination } from "./destination.ts";

@@ -1,7 +1,7 @@
 import type { Id, IdKind } from "@touchmark/core";
+import type { DomainName } from "@touchmark/importer/internal/catalog";
 import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import type { DomainName } from "@touchmark/tasks/internal/domains";
 import type { AnyRead } from "@touchmark/tasks/internal/reads";
 import type { Me } from "../account/account.ts";
 import type { RecordView } from "./record-view.ts";

@@ -1,5 +1,5 @@
 import type { FileInput } from "@touchmark/client/files";
-import { guessImporter, IMPORTERS, type Importer, proposeImport } from "@touchmark/tasks/internal/imports";
+import { guessImporter, IMPORTERS, type Importer, proposeImport } from "@touchmark/importer/internal";
 import { useMemo, useRef, useState } from "preact/hooks";
 import { signedInPage } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

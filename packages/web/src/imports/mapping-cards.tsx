@@ -1,4 +1,4 @@
-import { type Importer, type Proposal, type Question, withAnswer } from "@touchmark/tasks/internal/imports";
+import { type Importer, type Proposal, type Question, withAnswer } from "@touchmark/importer/internal";
 import type { ComponentChildren } from "preact";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";

@@ -1,5 +1,5 @@
-import type { ImportResult } from "@touchmark/tasks/imports";
-import { groupFindings } from "@touchmark/tasks/internal/imports";
+import type { ImportResult } from "@touchmark/importer";
+import { groupFindings } from "@touchmark/importer/internal";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

@@ -1,8 +1,8 @@
 /** The preview of an import, and then its result. */
 import { idToText } from "@touchmark/core";
+import type { ImportResult } from "@touchmark/importer";
+import { describeNeeds, type Importer } from "@touchmark/importer/internal";
 import { TaskClient } from "@touchmark/tasks";
-import type { ImportResult } from "@touchmark/tasks/imports";
-import { describeNeeds, type Importer } from "@touchmark/tasks/internal/imports";
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "../account/action.tsx";
 import { ActionButton } from "../account/action-button.tsx";

@@ -2,9 +2,9 @@
 
 import { ignoreDenial } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
+import { tasksOfOperation } from "@touchmark/importer/internal/catalog";
 import { type StaffAction, staffActions } from "@touchmark/state";
 import { operationName } from "@touchmark/tasks/internal";
-import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";

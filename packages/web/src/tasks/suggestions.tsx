@@ -2,8 +2,8 @@
 
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { entityOfId } from "@touchmark/client/text";
+import { findTask } from "@touchmark/importer/internal/catalog";
 import { suggestedEntries } from "@touchmark/tasks/internal";
-import { findTask } from "@touchmark/tasks/internal/domains";
 import { closeAction } from "../account/action.tsx";
 import { findDeclared } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -1,6 +1,6 @@
 import { INBOX_GROUPS, type Inbox, type InboxCursor, type InboxGroup, type InboxItem } from "@touchmark/api";
+import { findTask } from "@touchmark/importer/internal/catalog";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks/internal";
-import { findTask } from "@touchmark/tasks/internal/domains";
 import { INBOX_GROUP_TITLES } from "@touchmark/tasks/internal/overview";
 import { inboxSuggestions, inboxSummary, withDealTexts } from "@touchmark/tasks/internal/views";
 import { Bell, CircleCheck } from "lucide-preact";

@@ -1,9 +1,9 @@
 /** The page `/lists/ROUTE`, where the route is an entity's path in the API. */
 import { shortId, unitsOf } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/core";
+import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import { catalog, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks/internal";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";

@@ -1,5 +1,5 @@
+import { DOMAINS, type DomainName, loadTasks } from "@touchmark/importer/internal/catalog";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName, loadTasks } from "@touchmark/tasks/internal/domains";
 import { tasksForRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { provideNewKey } from "../account/machine-keys.ts";

@@ -1,5 +1,5 @@
+import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
 import type { AnyTask } from "@touchmark/tasks";
-import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
 import { isTaskFor } from "@touchmark/tasks/internal/forms";
 import { useMe } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";

@@ -1,8 +1,8 @@
 /** The user's common tasks, a search of all others, and the default form of each. */
 
 import { InputError } from "@touchmark/client";
+import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import type { AnyTask, TaskResult } from "@touchmark/tasks";
-import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
 import {
   COMMON_TASKS,
   findTasks,

@@ -1,8 +1,8 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 
 import { must } from "@touchmark/core";
+import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
 import type { Entries } from "@touchmark/tasks";
-import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";

@@ -1,9 +1,9 @@
 /** Previews the actions that the pages of a participant's records offer. */
 import { InputError, ignoreDenial, TransactionError } from "@touchmark/client";
 import { bytesToHex, idToText, toJson } from "@touchmark/core";
+import { loadAllTasks } from "@touchmark/importer/internal/catalog";
 import { catalog, hasColumns } from "@touchmark/state";
 import { type AnyTask, DryRunStop, type Entries, performTask, TaskClient } from "@touchmark/tasks/internal";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { recordTitle, tasksForRecord } from "@touchmark/tasks/internal/views";
 import { vi } from "vitest";
 import { fileInputOf } from "../../src/records/file-input.ts";

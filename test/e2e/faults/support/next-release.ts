@@ -169,7 +169,7 @@ const NEXT: Changes = {
       "",
     ],
     ["state/src/modules/production/materials/module.ts", 'ctx.parameter("lotWithdrawal")', "24n * core.HOUR"],
-    ["tasks/src/production/lots.ts", '(await client.parameter("lotWithdrawal"))', "24n * core.HOUR"],
+    ["tasks/src/domains/production/lots.ts", '(await client.parameter("lotWithdrawal"))', "24n * core.HOUR"],
     [RETIRED, "parameters: {", "$& lotWithdrawal: 50"],
   ],
   setting: [

@@ -1,0 +1,65 @@
+/**
+ * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
+ * the buttons in the web app, and the choices in the inbox.
+ */
+import { must } from "@touchmark/core";
+import { guardGoods } from "../records/used-goods.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Field, Fields, Values } from "../runtime/field.ts";
+import { TaskInput } from "../runtime/input.ts";
+import { type AnyTask, runTask, type Steps, type Task, type TaskReport } from "../runtime/task-runner.ts";
+import type { Outputs } from "./output.ts";
+import type { ResultKinds } from "./output-kinds.ts";
+
+interface TaskOutcome<F, Result> {
+  readonly client: TaskClient;
+  readonly input: Values<F>;
+  /** Each input as text, such as a participant's name or "2.50 EUR". */
+  readonly shown: Readonly<Record<keyof F, string>>;
+  readonly result: Result;
+}
+
+interface Declaration<F extends Fields, Result, Report> extends Steps<F, Result> {
+  /** A report can have further properties for `output`, such as a record that it has read. */
+  readonly report: string | ((outcome: TaskOutcome<F, Result>) => Report | Promise<Report>);
+  /** New ids and other results, from which the result's schema is derived. The id of the task's record is added. */
+  output?(
+    out: ResultKinds<NoInfer<Reported<F, Result, Report>>>,
+  ): Outputs<NoInfer<Reported<F, Result, Report>>>;
+}
+
+interface Reported<F, Result, Report> extends Omit<TaskOutcome<F, Result>, "shown"> {
+  readonly report: Report;
+}
+
+type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown, TaskReport | string>;
+
+const declarations = new WeakMap<object, Untyped>();
+
+export function task<const F extends Fields, Result, Report extends TaskReport | string>(
+  declaration: Declaration<F, Result, Report>,
+): Task<F, Result>;
+export function task(declared: Untyped): object {
+  const declaration: Untyped = {
+    ...declared,
+    execute(client, input, run) {
+      guardGoods(client, run, input["acknowledgeWarnings"] === true);
+      return declared.execute(client, input, run);
+    },
+  };
+  const call = (client: TaskClient, given: object) =>
+    runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
+  declarations.set(call, declaration);
+  // A function's name is read-only, so it cannot be assigned.
+  return Object.defineProperties(call, Object.getOwnPropertyDescriptors(declaration));
+}
+
+export function declarationOf(declared: AnyTask): Untyped {
+  return must(declarations.get(declared), `the declaration of ${declared.name}`);
+}
+
+/** The tasks that a module exports, in the order of their names. */
+export function tasksIn(module: object): readonly AnyTask[] {
+  const tasks: AnyTask[] = Object.values(module).filter((it) => declarations.has(it));
+  return tasks.sort((a, b) => (a.name < b.name ? -1 : 1));
+}

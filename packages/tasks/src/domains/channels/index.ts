@@ -1,0 +1,13 @@
+export { type ChannelGenesis, channelGenesisOf } from "@touchmark/client";
+export type { ChannelClients } from "./channel-field.ts";
+export { linkClients } from "./channel-field.ts";
+export { closeChannel } from "./closing.ts";
+export * from "./confirm-recovery.ts";
+export * from "./create.ts";
+export { disclose, type PublishedDisclosure } from "./disclose.ts";
+export { createChannel, joinChannel } from "./join.ts";
+export { addChannelMember, type NodeReplacement, removeChannelMember } from "./members.ts";
+export { Relayer, type RelayerOptions, type RelayRound } from "./relayer.ts";
+export { type ChannelRequest, type ChannelRequestInput, requestChannelMembership } from "./request.ts";
+export * from "./settlement.ts";
+export { type ChannelTransfer, depositToChannel, withdrawFromChannel } from "./transfers.ts";

@@ -1,0 +1,15 @@
+export type { ChannelClients } from "./channel-field.ts";
+export { clientsOf } from "./channel-field.ts";
+export * from "./disclose.ts";
+export * from "./index.ts";
+export * from "./invitation.ts";
+export * from "./join.ts";
+export * from "./lookup.ts";
+export * from "./members.ts";
+export * from "./relay-chain.ts";
+export { anchorInterval, planRelay } from "./relay-plan.ts";
+export * from "./relayer.ts";
+export { readChannelRequest, requireChannelName, verifyChannelRequest } from "./request.ts";
+export { SAFE_ROLES } from "./safe-settings.ts";
+export * from "./summary.ts";
+export * from "./transfers.ts";

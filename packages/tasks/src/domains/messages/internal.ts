@@ -1,0 +1,12 @@
+export { sealMessage } from "../../shared/messages/envelopes.ts";
+export { activeMessageKey, findKeyring, unlockMessageSecret } from "../../shared/messages/keys.ts";
+export { listEnvelopes, postMessage, readMessages } from "../../shared/messages/mailbox.ts";
+export * from "../../shared/messages/order-details.ts";
+export * from "../../shared/messages/staff.ts";
+export { addressLines } from "./address-text.ts";
+export * from "./blocks.ts";
+export * from "./conversations.ts";
+export * from "./describe.ts";
+export * from "./index.ts";
+export { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "./secrets.ts";
+export { shareOrderMessages } from "./share-messages.ts";

@@ -1,0 +1,135 @@
+import type { Warning } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
+import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
+import { entityList } from "../../declarations/entity-list.ts";
+import type { Badges } from "../../declarations/output.ts";
+import { WARNING_LABELS } from "../../records/warnings.ts";
+
+export const JOB_STATUSES: Badges<Job["status"]> = {
+  OPEN: ["Not started", "warning"],
+  RUNNING: ["Running", "info"],
+  COMPLETED: ["Completed", "success"],
+  ABORTED: ["Aborted", "neutral"],
+};
+
+export const jobList = entityList(jobs, {
+  title: "Jobs",
+  description: "What your machines make, for orders, for stock and as tests.",
+  roles: { maker: "Yours" },
+  statuses: { any: "Any status", "OPEN,RUNNING": "Open", COMPLETED: "Completed", ABORTED: "Aborted" },
+  columns: (out) => ({
+    design: out.reference("Job", "vers", (it) => it.record.version).only("web"),
+    part: out.reference("Part", "vers", (it) => it.record.version).only("text"),
+    type: out.text("Type", (it) => it.record.type).only("text"),
+    maker: out.participant("Maker", (it) => it.record.maker).only("text"),
+    machine: out
+      .reference("Machine", "mach", (it) => it.record.machine)
+      .wide()
+      .only("web"),
+    due: out.time("Due", (it) => it.record.dueBy).wide(),
+    status: out
+      .status(JOB_STATUSES, (it) => it.record.status)
+      .note(({ record }) => `${record.made} of ${record.quantity} made`),
+  }),
+});
+
+const MACHINE_STATUSES: Badges<Machine["status"]> = {
+  ACTIVE: ["Active", "success"],
+  SUSPENDED: ["Suspended", "warning"],
+  RETIRED: ["Retired", "warning"],
+};
+
+export const machineList = entityList(machines, {
+  title: "Machines",
+  description:
+    "Each machine signs its own work. Your account keeps an encrypted copy of a key that you create here.",
+  roles: { "owner,offer": "All", offer: "Offered to you" },
+  statuses: {
+    "ACTIVE,SUSPENDED": "Current",
+    SUSPENDED: "Suspended",
+    RETIRED: "Retired",
+    any: "Any status",
+  },
+  columns: (out) => ({
+    serial: out.text("Machine", (it) => it.record.serial),
+    model: out.text("Model", (it) => it.record.model).only("text"),
+    capabilities: out
+      .text("Capabilities", ({ record }) =>
+        record.tags.map((it) => it.replace(/^(?:process|material):/, "")).join(", "),
+      )
+      .wide(),
+    region: out.text("Region", (it) => it.record.region).wide(),
+    status: out.status(MACHINE_STATUSES, (it) => it.record.status),
+    owner: out.participant("Owner", (it) => it.record.owner).only("text"),
+  }),
+});
+
+export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
+  OPEN: ["In stock", "success"],
+  IN_TRANSIT: ["In transit", "info"],
+  QUARANTINED: ["In quarantine", "warning"],
+  BLOCKED: ["Blocked", "danger"],
+  EXHAUSTED: ["None left", "neutral"],
+  REVERSED: ["Reversed", "neutral"],
+  WITHDRAWN: ["Cancelled", "neutral"],
+};
+
+export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
+  return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
+}
+
+export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;
+
+/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. */
+export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved">[]) {
+  const sum = (name: "left" | "reserved", ...statuses: readonly Lot["status"][]) =>
+    stock.reduce(
+      (total, it) => total + (statuses.length === 0 || statuses.includes(it.status) ? it[name] : 0),
+      0,
+    );
+  const onSite = (["BLOCKED", "QUARANTINED", "OPEN"] as const).filter((it) => sum("left", it) > 0);
+  const isMixed = onSite.length > 1 && onSite.includes("OPEN");
+  const status: keyof typeof BATCH_STATUSES = isMixed
+    ? "MIXED"
+    : (onSite[0] ?? stock[0]?.status ?? "EXHAUSTED");
+  const held = sum("left", "QUARANTINED", "BLOCKED");
+  const inTransit = sum("left", "IN_TRANSIT");
+  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
+}
+
+/** Why a lot may be unfit for use whatever its status, such as "Recalled". */
+export function lotCaution(
+  { bestBefore }: Pick<Lot, "bestBefore">,
+  warnings: readonly Warning[],
+  now: Nanos,
+): string | undefined {
+  const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
+  if (bestBefore !== undefined && bestBefore <= now) labels.add("Expired");
+  return [...labels].join(", ") || undefined;
+}
+
+export const lotList = entityList(lots, {
+  title: "Lots",
+  description: "Your lots of material and batches of parts.",
+  roles: { owner: "Owned by you", maker: "Made by you" },
+  statuses: {
+    "OPEN,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
+    OPEN: "Available",
+    IN_TRANSIT: "In transit",
+    QUARANTINED: "In quarantine",
+    BLOCKED: "Blocked",
+    EXHAUSTED: "None left",
+    any: "Any status",
+  },
+  columns: (out) => ({
+    name: out.text("Lot", (it) => it.record.class),
+    quantity: out.quantity("Quantity", ({ record }) => [record.left, record.unit]),
+    status: out.status(LOT_STATUSES, (it) => shownLotStatus(it.record)),
+    owner: out.participant("Owner", (it) => it.record.owner).only("text"),
+    origin: out
+      .text("Origin", (it) => it.record.programme && "Certified programme")
+      .optional()
+      .wide(),
+    registered: out.time("Registered", (it) => it.record.registeredAt).wide(),
+  }),
+});

@@ -1,0 +1,333 @@
+/** Reversing a write-off, and counting stock. */
+import { InputError, op } from "@touchmark/client";
+import { batchSubjectIn } from "@touchmark/client/light";
+import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/core";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  countPositions,
+  deliveredLots,
+  designVersions,
+  foundStock,
+  type Lot,
+  type LotQuantity,
+  lots,
+  type Op,
+  partMappings,
+  pieceSeeds,
+  stockSurpluses,
+  surplusKeyOf,
+  toPositions,
+  writeOffs,
+} from "@touchmark/state";
+import { task } from "../../declarations/task.ts";
+import { field } from "../../fields/field.ts";
+import { correctionReasonField, measurementField } from "../../fields/production.ts";
+import { ofSameBatch } from "../../records/batch-identity.ts";
+import type { Found } from "../../records/names.ts";
+import { STEP_OPS_MAX } from "../../runtime/batches.ts";
+import type { TaskClient } from "../../runtime/client.ts";
+import type { Values } from "../../runtime/field.ts";
+import { getIfReadable } from "../../runtime/ledger-reads.ts";
+import type { Run } from "../../runtime/run.ts";
+import type { SummaryLine } from "../../runtime/summary.ts";
+import { suggest } from "../../runtime/task-runner.ts";
+import { agreeTerms } from "./batches.ts";
+import { serialsField, serialsOfBatch } from "./pieces.ts";
+import { expandSerials } from "./serials.ts";
+import {
+  allocate,
+  allocatePieces,
+  batchNumberOf,
+  batchStockField,
+  coveredLots,
+  findOwnLots,
+  goodsLabel,
+  lotLabel,
+  lotOrBatchField,
+  namedLot,
+  totalOf,
+  withinOneStep,
+} from "./stock-changes.ts";
+
+type OwnLot = Found<"lot", Lot>;
+
+async function restorableOf(client: TaskClient, { id, record }: OwnLot): Promise<number> {
+  return (await client.get(writeOffs, { owner: record.owner, lot: id }))?.quantity ?? 0;
+}
+
+/** A node lists only the pieces that are in a lot, so only the batch's maker can do without their labels. */
+async function lostPositions(client: TaskClient, { batch }: Lot, texts: readonly string[]) {
+  const pieces = batch && (await getIfReadable(client, pieceSeeds, batch));
+  const known = new Map((pieces ? await serialsOfBatch(client, pieces) : []).map((it, at) => [it, at]));
+  const positions = texts.flatMap((text) => {
+    const label = batchSubjectIn(text);
+    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch)) {
+      return [label.piece.position];
+    }
+    return expandSerials([text]).map((serial) => {
+      const position = known.get(serial);
+      if (position !== undefined) return position;
+      throw new InputError(
+        `cannot find the piece ${serial} in this batch`,
+        "Scan its label instead.",
+        "PIECES_MISMATCH",
+      );
+    });
+  });
+  return toPositions(positions);
+}
+
+function hasWriteOffs(lot: Lot): boolean {
+  return lot.lost > 0;
+}
+
+export const restoreLot = task({
+  name: "production.lot.restore",
+  operations: ["lot.restore"],
+  title: "Reverse a write-off",
+  summary: "Return goods to stock that you wrote off by mistake",
+  examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
+  input: {
+    lot: lotOrBatchField(
+      async (it, lot, client) =>
+        hasWriteOffs(it) && !!(await getIfReadable(client, writeOffs, { owner: it.owner, lot }))?.quantity,
+    ).positional(),
+    reason: correctionReasonField,
+    quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
+    serials: serialsField(
+      "Scanned labels or, for your own batch, serial numbers. Leave it out for the lowest",
+    ).optional(),
+  },
+  corrects: ["lot.lost"],
+  async execute(client, { lot, reason, serials, quantity: stated }, run) {
+    const receipt = await run.submitOnly(async () => {
+      const record = await client.require(lots, namedLot(lot));
+      const available: LotQuantity[] = [];
+      // Each delivery of an outside batch has its own positions.
+      const applies = (it: Lot) =>
+        hasWriteOffs(it) && (!serials || it.batch?.join() === record.batch?.join());
+      for (const { id } of await coveredLots(client, lot, applies)) {
+        const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
+        if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
+      }
+      const max = totalOf(available);
+      const positions = serials && (await lostPositions(client, record, serials));
+      const quantity = stated
+        ? quantityIn(stated, record.unit)
+        : Quantity.of(positions ? countPositions(positions) : max);
+      if (max === 0 || quantity > max) {
+        throw new InputError(
+          `your remaining write-offs of this lot are ${formatMeasurement(max, record.unit)}`,
+          "If there is more on the shelf, count the lot.",
+          "QUANTITY_EXCEEDED",
+        );
+      }
+      const portions = positions
+        ? allocatePieces(available, quantity, positions)
+        : allocate(available, quantity);
+      const lines: SummaryLine[] = [];
+      for (const it of portions) {
+        lines.push({
+          label: await lotLabel(client, it.lot, record),
+          value: formatMeasurement(it.quantity, record.unit),
+        });
+      }
+      await client.confirm({ title: "Return to stock", lines });
+      return withinOneStep(portions).map((it) => op("lot.restore", { ...it, reason }));
+    });
+    return { restoredLots: receipt.eventsOf("lot.restored").map((it) => it.into) };
+  },
+  report: ({ result: { restoredLots } }) =>
+    `Reversed the write-off. The goods are in ${restoredLots.length > 1 ? "new lots" : "a new lot"}.`,
+  output: (out) => ({ restoredLots: out.ids("Restored lots", "lot", (it) => it.result.restoredLots) }),
+});
+
+const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
+
+const COUNT_FIELDS = {
+  lot: batchStockField(
+    async (it, lot, client) =>
+      COUNTABLE.includes(it.status) &&
+      (it.left > 0 || !(await getIfReadable(client, deliveredLots, { company: it.owner, lot }))),
+    { isWholeBatch: true },
+  ).positional(),
+  quantity: measurementField(
+    "Quantity",
+    "What is on the shelf of the whole batch, such as 12kg",
+  ).positional(),
+  reason: correctionReasonField,
+  isSingleLot: field
+    .flag(
+      "Only this lot",
+      "Leave out your other lots of the batch, but not the stock that was restored or found from this one",
+    )
+    .flag("single-lot")
+    .under("Details"),
+  excludesSurplus: field
+    .flag("Without earlier surplus", "Count only this lot, and leave out its restored or found stock too")
+    .flag("without-surplus")
+    .under("Details"),
+};
+
+/** CO-16: the batch number of the stock that is found when a batch is counted. */
+export function foundNumberOf(counted: string): string | undefined {
+  const number = `${counted}-FOUND`;
+  return counted !== "" && utf8Length(number) <= BATCH_NUMBER_BYTES_MAX ? number : undefined;
+}
+
+/** The inverse of `foundNumberOf`. Any other batch number stays as it is. */
+export function countedNumberOf(number: string): string {
+  return number.replace(/(-FOUND)+$/, "");
+}
+
+/** The version and the batch number of a lot's found stock. */
+async function foundStockOf(client: TaskClient, lot: Lot) {
+  const { owner, version } = lot;
+  if (version === undefined) return undefined;
+  const { part } = await client.require(designVersions, version);
+  return {
+    version: (part && (await client.get(partMappings, { owner, version }))) ?? version,
+    number: foundNumberOf(await batchNumberOf(client, lot)),
+  };
+}
+
+/**
+ * The caller's other lots of the batch, and the lots that came only from these or from the counted lot. Earlier counts
+ * put their surplus there. Found stock comes first, so that a shortage removes it before goods with a known origin.
+ */
+async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
+  const versions = [record.version, (await foundStockOf(client, record))?.version];
+  const candidates = await findOwnLots(client, ({ version, class: name }) =>
+    version ? versions.some((it) => it !== undefined && equalBytes(it, version)) : name === record.class,
+  );
+  const shelf = new Map([[idToText("lot", id), { isFound: false }]]);
+  const ofBatch = new Set(await ofSameBatch(client, record, candidates));
+  const others: OwnLot[] = [];
+  // A lot is newer than its sources, so one pass is enough.
+  for (const it of candidates) {
+    if (equalBytes(it.id, id)) continue;
+    const { parents, status, left, lost } = it.record;
+    const found = parents.length === 0 ? await getIfReadable(client, foundStock, it.id) : undefined;
+    const sources = (found ? [found.counted] : parents).map((lot) => shelf.get(idToText("lot", lot)));
+    if (!ofBatch.has(it) && (sources.length === 0 || sources.includes(undefined))) continue;
+    const isFound = found !== undefined || sources.some((source) => source?.isFound);
+    shelf.set(idToText("lot", it.id), { isFound });
+    if (!COUNTABLE.includes(status) || left + lost === 0) continue;
+    if (isFound) others.unshift(it);
+    else others.push(it);
+  }
+  return others;
+}
+
+/** The stock that was restored or found from this lot, newest first. */
+async function surplusLotsOf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
+  const { lots: ids = [] } = (await client.get(stockSurpluses, surplusKeyOf(id, record))) ?? {};
+  const surplus: OwnLot[] = [];
+  for (const it of ids) {
+    const lot = await getIfReadable(client, lots, it);
+    if (lot === undefined || !equalBytes(lot.owner, record.owner)) continue;
+    const source = lot.parents[0] ?? (await client.get(foundStock, it))?.counted;
+    if (source === undefined || !equalBytes(source, id)) continue;
+    if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) surplus.unshift({ id: it, record: lot });
+    surplus.unshift(...(await surplusLotsOf(client, { id: it, record: lot })));
+  }
+  return surplus;
+}
+
+/** CO-15: the ledger's count of surpluses, once the earlier operations of the transaction have restored these lots. */
+async function surplusesAfter(client: TaskClient, { id, record }: OwnLot, restored: readonly OwnLot[]) {
+  const key = surplusKeyOf(id, record);
+  const { count = 0 } = (await client.get(stockSurpluses, key)) ?? {};
+  return count + restored.filter((it) => equalBytes(surplusKeyOf(it.id, it.record).lot, key.lot)).length;
+}
+
+function countLines(unit: string, recorded: number, counted: number, found: number): readonly SummaryLine[] {
+  const changes = { "Written off": recorded - counted, Restored: counted - found - recorded, Found: found };
+  return [["On record", recorded] as const, ...Object.entries(changes).filter(([, it]) => it > 0)].map(
+    ([label, it]) => ({ label, value: formatMeasurement(it, unit) }),
+  );
+}
+
+/** Found stock counts as made, and a buyer may not make its supplier's part. */
+async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">, found: number) {
+  return await agreeTerms(client, run, version, found).catch(async (cause: unknown) => {
+    if (!(cause instanceof InputError) || cause.code !== "LICENCE_GRANT_REQUIRED") throw cause;
+    if ((await client.require(designVersions, version)).part === undefined) throw cause;
+    throw new InputError(
+      "you cannot record found stock of another company's part",
+      "Map your own part to it, and count again.",
+      cause.code,
+      { cause, fix: suggest("part.map", undefined, { to: idToText("vers", version) }) },
+    );
+  });
+}
+
+async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {
+  const named = { id: input.lot, record: await client.require(lots, input.lot) };
+  const { unit } = named.record;
+  const findOthers = input.isSingleLot ? surplusLotsOf : otherLotsOnShelf;
+  const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
+  const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
+  const recorded = shelf.reduce((sum, it) => sum + it.record.left, 0);
+  let difference = counted - recorded;
+  const ops: Op[] = [];
+  const restored: OwnLot[] = [];
+  for (const it of shelf) {
+    const { left, reserved } = it.record;
+    const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, it)));
+    difference -= change;
+    const found = it === named ? Math.max(0, difference) : 0;
+    // An approver sees only the operations, so they include the unchanged lots if one step can hold them all.
+    if (change === 0 && it !== named && (left === 0 || shelf.length > STEP_OPS_MAX)) continue;
+    const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
+    const terms = stock && (await agreeFoundTerms(client, run, stock.version, found));
+    ops.push(
+      op("lot.count", {
+        lot: it.id,
+        reason: input.reason,
+        recorded: left,
+        quantity: Quantity.of(left + change + found),
+        number: stock?.number,
+        licence: terms?.licence,
+        maxPerUnit: terms?.maxPerUnit,
+        surpluses: await surplusesAfter(client, it, restored),
+      }),
+    );
+    if (change > 0) restored.push(it);
+  }
+  if (difference < 0) {
+    throw new InputError(
+      `jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`,
+      "End those jobs first.",
+      "LOT_RESERVED",
+    );
+  }
+  await client.confirm({
+    title: `Count ${formatMeasurement(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
+    lines: countLines(unit, recorded, counted, difference),
+    notes: difference > 0 ? ["Found stock is a new lot, without certificates or serial numbers."] : [],
+  });
+  return ops;
+}
+
+export const countLot = task({
+  name: "production.lot.count",
+  operations: ["lot.count", "licence.take"],
+  title: "Count the stock",
+  summary: "Record how much of a batch or a lot is on the shelf",
+  details:
+    "A shortage is written off. A surplus undoes your earlier write-offs, and any more becomes found stock. To find more of a supplier's part, map it to your own part first.",
+  examples: ['HEAT-71 55 --reason "Annual count" --as mia'],
+  input: COUNT_FIELDS,
+  corrects: ["lot.counted"],
+  async execute(client, input, run): Promise<{ readonly newLots: readonly Id<"lot">[] }> {
+    const receipt = await run.submitOnly(() => planCount(client, run, input));
+    return {
+      newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into),
+    };
+  },
+  report: ({ result }) =>
+    `Recorded the count.${result.newLots.length > 0 ? " The surplus is in new lots." : ""}`,
+  output: (out) => ({ newLots: out.ids("New lots", "lot", (it) => it.result.newLots) }),
+});

@@ -1,0 +1,55 @@
+import { coreDeposits } from "@touchmark/state";
+import { entityList } from "../../declarations/entity-list.ts";
+import { read } from "../../declarations/read.ts";
+import { subjectField } from "../../declarations/read-fields.ts";
+import { findConfidential } from "../../shared/files/confidential.ts";
+import { downloadHints } from "../service/unit-cases.ts";
+import { resolveCoreDeposit } from "./cores.ts";
+
+const BADGES = {
+  HELD: ["Waiting for a used unit", "info"],
+  RETURNED: ["Returned", "info"],
+  DISPUTED: ["With the arbiter", "warning"],
+  REFUNDED: ["Refunded", "success"],
+  FORFEITED: ["Kept by the seller", "neutral"],
+} as const;
+
+const DEADLINES: Readonly<Record<string, string>> = {
+  HELD: "to return a unit",
+  RETURNED: "automatic refund",
+};
+
+export const coreDepositList = entityList(coreDeposits, {
+  title: "Core deposits",
+  roles: { any: "All", buyer: "As buyer", seller: "As seller" },
+  columns: (out) => ({
+    unit: out.reference("Unit", "unit", (it) => it.record.sold),
+    status: out.status(BADGES, (it) => it.record.status),
+    amount: out.price("Amount", (it) => it.record),
+    buyer: out.participant("Buyer", (it) => it.record.buyer),
+    seller: out.participant("Seller", (it) => it.record.seller),
+    core: out.reference("Returned unit", "unit", (it) => it.record.core),
+    deadline: out.time("Deadline", (it) => it.record.until),
+  }),
+});
+
+export const showCoreDeposit = read({
+  name: "service.core.show",
+  summary: "Show a core deposit",
+  examples: ["WHEEL-HUB-2 --as mia"],
+  input: { deposit: subjectField(coreDeposits, "Its id, or its unit's serial number", resolveCoreDeposit) },
+  async load(client, { deposit: id }) {
+    const record = await client.require(coreDeposits, id);
+    const dispute = record.dispute && (await findConfidential(client, record.seller, record.dispute.digest));
+    return { id, record, dispute };
+  },
+  isProven: true,
+  hints: (it) => downloadHints(it.dispute),
+  output: (out) => ({
+    ...out.record(coreDeposits, (it) => it),
+    ...coreDepositList.columns,
+    deadline: out.time("Deadline", (it) => it.record.until).note((it) => DEADLINES[it.record.status]),
+    arbiter: out.participant("Arbiter", (it) => it.record.dispute?.arbiter),
+    dispute: out.reference("Dispute", "file", (it) => it.dispute),
+  }),
+});
