@@ -454,9 +454,6 @@ importers:
         specifier: 8.23.1
         version: 8.23.1
     devDependencies:
-      '@touchmark/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1

@@ -314,7 +314,6 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
     (target === "core/native" ||
       (target === "client" && NODE_PACKAGES.includes(from.name)) ||
       target === "simulator" ||
-      (target === "agent" && from.name === "integrations") ||
       name === from.name);
   const isEntryAllowed = targets.includes([name, ...rest].join("/"));
   if (targets.includes(target) || isEntryAllowed || isAllowedInTests) return undefined;

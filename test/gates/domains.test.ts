@@ -19,3 +19,22 @@ test.each([
   });
   expect(checkDomains(tree)).toHaveLength(count);
 });
+
+test.each([
+  ["trade", "designs", 0],
+  ["trade", "identity", 0],
+  ["designs", "files", 0],
+  ["designs", "trade", 1],
+  ["designs", "shop", 1],
+  ["identity", "files", 1],
+])("in tasks, an import from %s to %s has %i findings", (from, to, count) => {
+  const tree = treeOf({
+    "packages/engine/src/modules/identity/domain.ts": "dependsOn: []",
+    [`${MODULES}/files/domain.ts`]: "dependsOn: []",
+    [`${MODULES}/designs/domain.ts`]: "dependsOn: []",
+    [`${MODULES}/trade/domain.ts`]: 'import "../designs/a.ts"; dependsOn: ["designs"]',
+    [`${MODULES}/shop/domain.ts`]: 'import "../trade/a.ts"; dependsOn: ["trade"]',
+    [`packages/tasks/src/domains/${from}/a.ts`]: `import "../${to}/a.ts";`,
+  });
+  expect(checkDomains(tree)).toHaveLength(count);
+});

@@ -43,7 +43,7 @@ test("every command that a guide, an error or a help text mentions exists", () =
 });
 
 test("every task or command that the SDK suggests exists", () => {
-  const names = textsOf("packages/{tasks,cli,web}/src/**/*.{ts,tsx}").flatMap(([, text]) => [
+  const names = textsOf("packages/{tasks,importer,agent,cli,web}/src/**/*.{ts,tsx}").flatMap(([, text]) => [
     ...[...text.matchAll(/suggest\(\s*"([^"]+)"/g)].map(([, name = ""]) => name),
   ]);
   expect(names.length).toBeGreaterThan(20);

@@ -23,14 +23,14 @@ import {
 import type { TaskClient } from "@touchmark/tasks/internal";
 import { field } from "@touchmark/tasks/internal";
 import { boundsOf } from "@touchmark/tasks/internal/parts";
-import type { Change } from "./changes.ts";
-import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
-import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./lookup.ts";
-import type { Layout } from "./mapping.ts";
-import type { PartFields } from "./new-parts.ts";
-import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
-import { areValid, checkEach, groupsOf, type Row } from "./row.ts";
-import { planUnitCorrections } from "./unit-corrections.ts";
+import type { Change } from "./planning/changes.ts";
+import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./planning/import-file.ts";
+import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./planning/lookup.ts";
+import type { PartFields } from "./planning/new-parts.ts";
+import { previewOf, rounded, skipEmptyRows } from "./planning/quantities.ts";
+import { planUnitCorrections } from "./planning/unit-corrections.ts";
+import type { Layout } from "./reading/mapping.ts";
+import { areValid, checkEach, groupsOf, type Row } from "./reading/row.ts";
 
 export const BILLS: Layout = {
   kind: "bills",

@@ -3,16 +3,16 @@ import type { FileInput } from "@touchmark/client/files";
 import { must } from "@touchmark/core";
 import type { AnyTask, TaskClient } from "@touchmark/tasks/internal";
 import { BILLS, importBills, importSubstitutes, SUBSTITUTES } from "./bills.ts";
-import { Detection } from "./detection.ts";
-import { type Table, tableOf } from "./header.ts";
-import type { ImportResult } from "./import-file.ts";
-import { fieldsOf, type Layout, type Source } from "./mapping.ts";
 import { importParts, importSupplierParts, PARTS, SUPPLIER_PARTS } from "./parts.ts";
+import type { ImportResult } from "./planning/import-file.ts";
 import { importPurchaseOrders, ORDERS } from "./purchase-orders.ts";
-import type { Question } from "./questions.ts";
-import { readRows } from "./read-rows.ts";
+import { Detection } from "./reading/detection.ts";
+import { type Table, tableOf } from "./reading/header.ts";
+import { fieldsOf, type Layout, type Source } from "./reading/mapping.ts";
+import type { Question } from "./reading/questions.ts";
+import { readRows } from "./reading/read-rows.ts";
+import { readSheets } from "./reading/table.ts";
 import { importOpeningStock, importSerials, SERIALS, STOCK } from "./stock.ts";
-import { readSheets } from "./table.ts";
 
 const SAMPLE_ROWS = 5;
 

@@ -1,6 +1,6 @@
-export { groupFindings } from "./import-file.ts";
 export { guessImporter, IMPORTERS, type Importer, type Proposal, proposeImport } from "./importers.ts";
-export { describeNeeds } from "./needs.ts";
-export { type Question, withAnswer } from "./questions.ts";
-export { Row } from "./row.ts";
-export { readSheets } from "./table.ts";
+export { groupFindings } from "./planning/import-file.ts";
+export { describeNeeds } from "./planning/needs.ts";
+export { type Question, withAnswer } from "./reading/questions.ts";
+export { Row } from "./reading/row.ts";
+export { readSheets } from "./reading/table.ts";

@@ -16,13 +16,13 @@ import {
 import type { TaskClient } from "@touchmark/tasks/internal";
 import { PartnerList } from "@touchmark/tasks/internal/files";
 import { defaultCurrency } from "@touchmark/tasks/internal/parts";
-import type { Change } from "./changes.ts";
-import { IMPORT_INPUT, importTask, type Plan } from "./import-file.ts";
-import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
-import type { Layout } from "./mapping.ts";
-import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";
-import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
-import { partCorrection } from "./unit-corrections.ts";
+import type { Change } from "./planning/changes.ts";
+import { IMPORT_INPUT, importTask, type Plan } from "./planning/import-file.ts";
+import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./planning/lookup.ts";
+import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./planning/new-parts.ts";
+import { partCorrection } from "./planning/unit-corrections.ts";
+import type { Layout } from "./reading/mapping.ts";
+import { checkEach, groupsOf, type Row, uniqueIn } from "./reading/row.ts";
 
 export const PARTS: Layout = {
   kind: "parts",

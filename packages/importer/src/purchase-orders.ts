@@ -28,13 +28,13 @@ import {
 import type { TaskClient } from "@touchmark/tasks/internal";
 import { PartnerList } from "@touchmark/tasks/internal/files";
 import { describePrice, parseUnitPrice, purchaseCurrency } from "@touchmark/tasks/internal/purchasing";
-import type { Change } from "./changes.ts";
-import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
-import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
-import type { Layout } from "./mapping.ts";
-import { PART_FIELDS } from "./new-parts.ts";
-import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
-import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
+import type { Change } from "./planning/changes.ts";
+import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./planning/import-file.ts";
+import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./planning/lookup.ts";
+import { PART_FIELDS } from "./planning/new-parts.ts";
+import { previewOf, rounded, skipEmptyRows } from "./planning/quantities.ts";
+import type { Layout } from "./reading/mapping.ts";
+import { areValid, checkEach, type Group, groupsOf, type Row } from "./reading/row.ts";
 
 /** The statuses of purchase orders in ERP systems. The numbers are InvenTree's. */
 const STATUS_WORDS = [

@@ -6,14 +6,12 @@ import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks/internal";
 import { field, type Run, storageName } from "@touchmark/tasks/internal";
 import { PartnerList } from "@touchmark/tasks/internal/files";
-import { FORMAT, IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
-import { nameIn, OwnParts } from "./lookup.ts";
-import type { Layout } from "./mapping.ts";
-import { PART_FIELDS } from "./new-parts.ts";
-import { previewOf, rounded, skipEmptyRows, ZERO_QUANTITY } from "./quantities.ts";
-import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
-import { planPieces } from "./serials.ts";
-import { Comparison, isCounting } from "./stock-counts.ts";
+import { FORMAT, IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./planning/import-file.ts";
+import { nameIn, OwnParts } from "./planning/lookup.ts";
+import { PART_FIELDS } from "./planning/new-parts.ts";
+import { previewOf, rounded, skipEmptyRows, ZERO_QUANTITY } from "./planning/quantities.ts";
+import { planPieces } from "./planning/serials.ts";
+import { Comparison, isCounting } from "./planning/stock-counts.ts";
 import {
   asNewStock,
   importOf,
@@ -21,8 +19,10 @@ import {
   requireSameStock,
   type Stock,
   stockIn,
-} from "./stock-lots.ts";
-import { planUnitCorrections } from "./unit-corrections.ts";
+} from "./planning/stock-lots.ts";
+import { planUnitCorrections } from "./planning/unit-corrections.ts";
+import type { Layout } from "./reading/mapping.ts";
+import { checkEach, groupsOf, type Row, uniqueIn } from "./reading/row.ts";
 
 const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
 export const STOCK: Layout = {

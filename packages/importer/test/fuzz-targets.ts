@@ -3,9 +3,9 @@ import { utf8ToBytes } from "@touchmark/core";
 import { parser, type Target } from "../../../test/support/fuzz/target.ts";
 import { STOCK_SHEET, workbook } from "../../../test/support/workbook.ts";
 import { BILLS } from "../src/bills.ts";
-import type { Layout } from "../src/mapping.ts";
-import { readRows } from "../src/read-rows.ts";
-import { checkEach } from "../src/row.ts";
+import type { Layout } from "../src/reading/mapping.ts";
+import { readRows } from "../src/reading/read-rows.ts";
+import { checkEach } from "../src/reading/row.ts";
 
 const LAYOUT: Layout = { kind: "stock", required: ["part"], optional: ["quantity", "expires"] };
 const TABLE = `id,part,quantity,expires\n1,"[A], b",1.5 kg,31.01.2027\n2,${"a".repeat(60)}!,1 000,2027-01-31\n`;

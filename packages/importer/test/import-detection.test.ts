@@ -3,9 +3,9 @@ import { measurementIn, parseMeasurement, partUnitOf } from "@touchmark/client/t
 import { expect, test } from "vitest";
 import { STOCK_SHEET, workbook } from "../../../test/support/workbook.ts";
 import { BILLS } from "../src/bills.ts";
-import type { Layout, Source } from "../src/mapping.ts";
-import { readRows } from "../src/read-rows.ts";
-import { refusedRowsCsv } from "../src/refused-rows.ts";
+import type { Layout, Source } from "../src/reading/mapping.ts";
+import { readRows } from "../src/reading/read-rows.ts";
+import { refusedRowsCsv } from "../src/reading/refused-rows.ts";
 import { STOCK } from "../src/stock.ts";
 
 const TOP = { defaults: ["part=TOP"] };

@@ -1,9 +1,9 @@
 import { bytesSource } from "@touchmark/client/files";
 import { parseCsv } from "@touchmark/tasks/internal";
 import { expect, test } from "vitest";
-import type { Layout, Source } from "../src/mapping.ts";
-import { plainDate, plainNumber } from "../src/notation.ts";
-import { readRows } from "../src/read-rows.ts";
+import type { Layout, Source } from "../src/reading/mapping.ts";
+import { plainDate, plainNumber } from "../src/reading/notation.ts";
+import { readRows } from "../src/reading/read-rows.ts";
 
 const LAYOUT: Layout = { kind: "stock", required: ["part"], optional: ["unit"] };
 

@@ -97,9 +97,11 @@ test("the installed node includes the licences of the packages in its bundles", 
 test("the installed type declarations compile in strict mode", async () => {
   writeFileSync(
     join(directory, "use.ts"),
-    `import type { StatusResponse } from "@touchmark/api";
+    `export { Agent } from "@touchmark/agent";
+import type { StatusResponse } from "@touchmark/api";
 export { defineWorkload } from "@touchmark/cli/workload";
 import { Api } from "@touchmark/client";
+export { importParts } from "@touchmark/importer";
 import type { Input, TaskClient } from "@touchmark/tasks";
 import { transferMoney } from "@touchmark/tasks/payments";
 export const pay = (client: TaskClient, input: Input<typeof transferMoney.input>) => transferMoney(client, input);

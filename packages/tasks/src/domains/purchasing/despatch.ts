@@ -43,7 +43,6 @@ import { refuseFields, type Values } from "../../runtime/field.ts";
 import type { Run } from "../../runtime/run.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { storeDocument } from "../../shared/files/documents.ts";
-import { dividePrice } from "../../shared/purchasing/asking-price.ts";
 import {
   checkPackingList,
   contentsOf,
@@ -56,6 +55,7 @@ import {
 import { partnerField } from "../files/partner-field.ts";
 import { serialsField } from "../production/pieces.ts";
 import { despatchOutside, referenceUsedError, SUBCONTRACT_BYTES_MAX } from "./deliveries.ts";
+import { dividePrice } from "./divide-price.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import { lotToSendField, pickGoods } from "./picking.ts";
 import { purchaseField } from "./purchase-fields.ts";

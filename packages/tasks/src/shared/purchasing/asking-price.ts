@@ -1,9 +1,6 @@
 /** B-3, RT-5: the price of a shipment without an order, and the credit for goods that go back. */
-import { InputError } from "@touchmark/client";
 import { Amount, type Id, Quantity } from "@touchmark/core";
 import {
-  type AskingPrice,
-  addedAmount,
   isGoingBack,
   lineAmount,
   type Price,
@@ -12,30 +9,10 @@ import {
   shipmentPrices,
   totalPrice,
 } from "@touchmark/state";
-import type { Goods } from "../../domains/purchasing/packing.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
-import type { SummaryLine } from "../../runtime/summary.ts";
-import { moneyLine } from "../../runtime/summary.ts";
+import { moneyLine, type SummaryLine } from "../../runtime/summary.ts";
 import { adjustmentSummary, readAccount, readProposedCredits } from "./credit-page.ts";
-
-/** Divides a price by quantity. With different goods, the receiver could keep only the dearer ones at the average. */
-export function dividePrice({ amount, currency }: NonNullable<Price>, goods: readonly Goods[]): AskingPrice {
-  if (new Set(goods.map((it) => `${it.unit} ${it.description}`)).size > 1) {
-    throw new InputError(
-      "a shipment with a price must hold only one part or material",
-      "Send one shipment for each, or use a purchase order.",
-    );
-  }
-  const per = goods.reduce((sum, it) => sum + it.quantity, 0);
-  const amounts: Amount[] = [];
-  let offset = 0;
-  for (const { quantity } of goods) {
-    amounts.push(Amount.of(addedAmount({ amount, per }, offset, quantity)));
-    offset += quantity;
-  }
-  return { currency, amounts };
-}
 
 export async function readAskingPrice(client: TaskClient, id: Id<"ship">, { order }: Shipment) {
   return order === undefined ? await getIfReadable(client, shipmentPrices, id) : undefined;

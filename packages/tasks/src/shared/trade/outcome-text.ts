@@ -9,7 +9,6 @@ import {
   publicUnits,
   type Ruling,
   settlementOf,
-  units,
 } from "@touchmark/state";
 import { warningLines } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
