@@ -1,5 +1,5 @@
 /**
- * Stories run the help examples of tasks on an in-process devnet. They are in packages/*/test/stories, where
+ * Stories run the help examples of tasks on an in-process devnet. They are in packages/tasks/test/stories, where
  * finance.integration.test.ts explains how to write one. This directory has the parts that need other packages.
  */
 
