@@ -43,7 +43,7 @@ test("every command that a guide, an error or a help text mentions exists", () =
 });
 
 test("every task or command that the SDK suggests exists", () => {
-  const names = textsOf("packages/{tasks,cli,web}/src/**/*.{ts,tsx}").flatMap(([, text]) => [
+  const names = textsOf("packages/{tasks,importer,agent,cli,web}/src/**/*.{ts,tsx}").flatMap(([, text]) => [
     ...[...text.matchAll(/suggest\(\s*"([^"]+)"/g)].map(([, name = ""]) => name),
   ]);
   expect(names.length).toBeGreaterThan(20);
@@ -51,7 +51,7 @@ test("every task or command that the SDK suggests exists", () => {
 });
 
 test("the SDK's tasks contain no command text outside their examples", () => {
-  const found = textsOf("packages/tasks/src/**/*.ts").flatMap(([path, text]) =>
+  const found = textsOf("packages/{tasks,importer,agent}/src/**/*.ts").flatMap(([path, text]) =>
     text
       .replaceAll(/examples?: (?:\[[^\]]*\]|.*)|\/\*[\s\S]*?\*\/|\/\/.*/g, "")
       .split("\n")
