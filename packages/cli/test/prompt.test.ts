@@ -1,4 +1,5 @@
 import { PassThrough } from "node:stream";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { promptHidden } from "../src/terminal/io.ts";
 
@@ -11,7 +12,9 @@ test("a typed passphrase is not echoed", async () => {
   const prompt = promptHidden("Passphrase: ", input, output);
   input.write("correct horse\r");
   expect(await prompt).toBe("correct horse");
-  expect(output.read().toString()).toBe("Passphrase: \n");
+
+  output.end();
+  expect(await text(output)).toBe("Passphrase: \n");
 });
 
 test("the prompt returns undefined without a terminal or when input closes", async () => {
