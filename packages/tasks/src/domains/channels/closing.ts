@@ -32,8 +32,10 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
   const record = await main.require(channels, channel);
   // Only the parties may read the pool for the summary.
   await requireActingAs(main, record.accounts, `vote to close channel ${record.name}`);
+
   const me = await main.me();
-  if (record.closeVotes.some((it) => equalBytes(it, me)) === approves) {
+  const hasVoted = record.closeVotes.some((it) => equalBytes(it, me));
+  if (hasVoted === approves) {
     throw new InputError(
       `you have ${approves ? "already" : "not"} voted to close channel ${record.name}`,
       "",
@@ -41,6 +43,7 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
       { fix: suggest("channel.show", idToText("chan", channel)) },
     );
   }
+
   if (approves) {
     await main.confirm({
       title: `Vote to close channel ${record.name}`,

@@ -46,9 +46,11 @@ export interface ChannelPlan {
 export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<Json> {
   const { name, requests } = plan;
   requireDistinct(requests);
+  requireReachable(requests);
   // L-60: a channel starts with the domains of its main chain.
   const domains = (await main.get(enabledDomains, SINGLETON_KEY)) ?? [];
   if (!domains.includes("channels")) throw disabledDomainError("channels");
+
   const secret = newLedgerSecret();
   const draft = GenesisDraft.create({
     name,
@@ -66,6 +68,7 @@ export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<
     draft.putValidator(node.key, participant.key, node.encryptionKey);
     draft.putSignature(node.key, node.entryProof);
   }
+
   const nodes = requests.flatMap((it) => it.node ?? []);
   const peers = nodes.map(({ key, address }) => ({ key, addresses: [address] }));
   const recipients = nodes.map((it) => it.encryptionKey);
@@ -73,7 +76,6 @@ export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<
 }
 
 function requireDistinct(requests: readonly ChannelRequest[]): void {
-  const nameOf = (it: ChannelRequest) => it.participant.name ?? "an unnamed participant";
   const requireUnique = (noun: string, advice: string, of: (it: ChannelRequest) => string | undefined) => {
     for (const request of requests) {
       const first = requests.find((it) => of(it) === of(request));
@@ -82,6 +84,7 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
       throw new InputError(message, advice, "DUPLICATE");
     }
   };
+
   const once = "Pass one request for each other organisation. Your own is added automatically.";
   requireUnique("account", once, (it) => bytesToKey(it.account));
   requireUnique("legal entity", once, (it) => it.node && bytesToKey(it.participant.legalDigest));
@@ -95,6 +98,9 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
     "One of them must make its request with another base port.",
     (it) => it.node?.address,
   );
+}
+
+function requireReachable(requests: readonly ChannelRequest[]): void {
   const members = requests.filter((it) => it.node !== undefined);
   const local = members.filter((it) => LOOPBACK.test(it.node?.address ?? ""));
   if (local.length > 0 && local.length < members.length) {
@@ -103,6 +109,10 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
       "Each member must give a host name or address that the others can reach.",
     );
   }
+}
+
+function nameOf(request: ChannelRequest): string {
+  return request.participant.name ?? "an unnamed participant";
 }
 
 async function termsOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisChannel> {

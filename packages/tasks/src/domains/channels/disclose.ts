@@ -145,13 +145,16 @@ async function publication(main: TaskClient, run: Run, prepared: PreparedDisclos
       "Include less, or write a proof file.",
     );
   }
+
   await requirePublishable(main, verified);
   await main.confirmNow(disclosureSummary(prepared, "everyone"));
+
   const file = await storeFile(
     main,
     { source: bytesSource(bytes), name: "disclosure.json", isPublic: true },
     run,
   );
+
   const { finality: certificate, entries } = evidence.excerpt;
   const key = disclosedKey(subject);
   const { value, proof } = must(

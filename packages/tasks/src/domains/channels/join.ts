@@ -178,17 +178,16 @@ async function claim(
 async function requirePinnedMainChain(main: TaskClient, genesis: ChannelGenesis): Promise<void> {
   const pinned = genesis.terms.main;
   const chain = await main.get(chainSpace, SINGLETON_KEY);
-  if (
-    chain === undefined ||
-    genesis.mainChainId !== main.chainId ||
-    !equalBytes(chain.genesis, pinned.genesis)
-  ) {
+  const isSameChain =
+    chain !== undefined && genesis.mainChainId === main.chainId && equalBytes(chain.genesis, pinned.genesis);
+  if (!isSameChain) {
     throw new InputError(
       `the channel belongs to the main chain ${genesis.mainChainId}, not ${main.chainId}`,
       "Choose the network of that chain.",
       "WRONG_CHAIN",
     );
   }
+
   // The stored set may be newer than the one to check. `formerValidatorWarnings` reports that case.
   const start =
     main.light.trusted.epoch > pinned.epoch
@@ -196,8 +195,11 @@ async function requirePinnedMainChain(main: TaskClient, genesis: ChannelGenesis)
       : main.light.trusted;
   const light = new LightClient(main.api, start, main.options.crypto);
   if (light.trusted.epoch < pinned.epoch) await light.followSet(pinned.epoch);
+
   const { epoch, validators } = light.trusted;
-  if (epoch !== pinned.epoch || !equalBytes(concatBytes(...validators), concatBytes(...pinned.validators))) {
+  const isSameSet =
+    epoch === pinned.epoch && equalBytes(concatBytes(...validators), concatBytes(...pinned.validators));
+  if (!isSameSet) {
     throw invalid(`it does not name the main chain's validators of epoch ${pinned.epoch}`);
   }
 }
@@ -269,6 +271,7 @@ async function summaryOf(
 ): Promise<Summary> {
   const { id, body, terms } = genesis;
   const label = async (it: Id<"acct">) => `${await participantName(main, it)} (${shortId("acct", it)})`;
+
   const lines = [
     { label: "Arbiter", value: await label(terms.arbiter) },
     { label: "Currencies", value: terms.currencies.map((it) => it.code).join(", ") || "none" },
@@ -277,15 +280,17 @@ async function summaryOf(
   const describe = async ({ entry, account, validator: key }: Founder) =>
     `${key === undefined ? "Guest" : "Founder"} ${await label(account)}: ${entry.roles.join(", ") || "no roles"}`;
   const current = record === undefined || record.status === "PROPOSED" ? undefined : record.members;
-  const arbiters = founders.filter((it) => isListedArbiter(genesis, it)).map((it) => label(it.account));
+  const arbiterLabels = founders.filter((it) => isListedArbiter(genesis, it)).map((it) => label(it.account));
+  const founderNotes = await Promise.all(founders.map(describe));
+  const arbiters = await Promise.all(arbiterLabels);
+  const members = current && (await Promise.all(current.map((it) => label(it.account))));
+
   const notes = [
     "",
     `Channel id: ${idToText("chan", id)}`,
-    ...(await Promise.all(founders.map(describe))),
-    `Arbiters for orders, at genesis: ${(await Promise.all(arbiters)).join(", ") || "none"}`,
-    ...(current
-      ? [`Members now: ${(await Promise.all(current.map((it) => label(it.account)))).join(", ")}`]
-      : []),
+    ...founderNotes,
+    `Arbiters for orders, at genesis: ${arbiters.join(", ") || "none"}`,
+    ...(members ? [`Members now: ${members.join(", ")}`] : []),
     ...body.currencies.map(({ code }) => `Currency ${code} is issued inside the channel.`),
     `Optional domains: ${body.domains.join(", ")}`,
     ...parameterNotes(genesis),

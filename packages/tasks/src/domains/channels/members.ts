@@ -49,10 +49,12 @@ export async function voteToAddMember(
       "A registrar of the channel can register the guest as a participant.",
     );
   }
+
   const member = (await membersOf(channel)).find((it) => equalBytes(it.account, account) && !it.isRemoved);
   const validator = await channel.get(validators, node.key);
   const isAdmitted = member && validator && equalBytes(validator.participant, member.participant);
   if (isAdmitted && validator.status !== "LEAVING") return { kind: "done" };
+
   if ((await channel.get(keys, node.key)) !== undefined) {
     throw new InputError(
       "the node key in this request has been used in the channel before",
@@ -60,10 +62,12 @@ export async function voteToAddMember(
       "KEY_USED",
     );
   }
+
   if (member !== undefined) {
     await requireChannelKey(channel, member.participant, request);
     return await confirmReplacement(channel, member.participant, node.key);
   }
+
   const { memberProof: proof, validatorProof } = node;
   return await supportAction(channel, {
     kind: "member.add",

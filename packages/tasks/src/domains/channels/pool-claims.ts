@@ -51,11 +51,13 @@ export async function claimOf(
   const linkKey = storeKey(channelLink, SINGLETON_KEY);
   const inflowsKey = storeKey(channelInflows, { channel, currency });
   const keys = [linkKey, inflowsKey, ...balanceKeys];
+
   const responses = await chain.source.proofs(keys).catch(explainDenial);
   const certificate = responses[0]?.finality;
   if (certificate === undefined || certificate.height < head.certificate.height) {
     throw chain.light.unproven("expected proofs of the latest state");
   }
+
   const verified = async <K, V>(space: Keyspace<K, V>, key: Uint8Array) => {
     const response = responses[keys.indexOf(key)];
     if (response === undefined || !equalBytes(response.stateRoot, certificate.stateRoot)) {
@@ -64,6 +66,7 @@ export async function claimOf(
     await chain.light.verify(key, response);
     return { value: response.value && chain.light.decode(space, response.value), proof: response.proof };
   };
+
   const { value, proof } = await verified(channelLink, linkKey);
   return op("channel.claim", {
     channel,

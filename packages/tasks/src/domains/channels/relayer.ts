@@ -135,6 +135,7 @@ export class Relayer {
       if (problem !== undefined) results.problems.push(problem);
       return false;
     }
+
     const failure = await this.options[to].send(step.op).catch(transientMessage);
     if (failure === undefined) {
       this.retries.delete(name);
@@ -142,6 +143,7 @@ export class Relayer {
       results.executed.push({ ...step, to });
       return true;
     }
+
     if (SUPERSEDED_CODES.includes(failure)) {
       results.superseded++;
       // The next step is due at once, unless the node keeps serving the old state.
@@ -149,6 +151,7 @@ export class Relayer {
       else this.retries.set(name, { at: this.options.now(), delay: 0n });
       return false;
     }
+
     const title = refusalTitle(failure);
     const message = `cannot ${step.description}: ${title === undefined ? failure : `${title} (${failure})`}`;
     const problem = { chain: to, message, transfer: step.transfer };

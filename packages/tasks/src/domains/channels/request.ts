@@ -145,11 +145,13 @@ export async function requestChannelMembership(
 ): Promise<{ readonly request: ChannelRequest; readonly json: Json }> {
   requireChannelName(channel);
   await requireChannelHost(main);
+
   const account = await main.me();
   const record = await main.require(participants, account);
   const asked = [...extra, ...(node === undefined ? [] : MEMBER_ROLES)];
   const isKept = (role: Role) => hasRole(record, role, main.now()) && SAFE_ROLES.includes(role);
   const roles = ROLES.filter((it) => asked.includes(it) || isKept(it));
+
   const { legalDigest, name, country } = record;
   const participant = {
     key: await main.publicKey(),
@@ -161,6 +163,7 @@ export async function requestChannelMembership(
   };
   requireSafeRoles(participant);
   await requireMainChainIdentity(main, account, participant);
+
   const signer = await main.signer();
   const base = { channel, mainChain: main.chainId, account, participant };
   const request = {
@@ -168,10 +171,9 @@ export async function requestChannelMembership(
     entryProof: await signer.sign(participantDigest(channel, participant)),
     node: node && (await signNode(base, signer, node)),
   };
-  return {
-    request,
-    json: toJson(requestFile, { request, signature: await signer.sign(fileDigest(request)) }),
-  };
+
+  const signature = await signer.sign(fileDigest(request));
+  return { request, json: toJson(requestFile, { request, signature }) };
 }
 
 async function signNode(
@@ -214,9 +216,11 @@ export async function verifyChannelRequest(
   const file = fromJson(requestFile, json);
   if (isRejection(file)) throw new InputError(`this is not a channel request (${file})`, advice);
   const { request } = file;
+
   if (!isSigned(request, file.signature)) {
     throw new InputError("the request was changed after it was signed", advice, "POSSESSION_UNPROVEN");
   }
+
   if (request.mainChain !== main.chainId) {
     const message = `the request is for the main chain ${request.mainChain}, not ${main.chainId}`;
     throw new InputError(message, advice, "WRONG_CHAIN");
@@ -228,6 +232,7 @@ export async function verifyChannelRequest(
       "WRONG_CHAIN",
     );
   }
+
   requireSafeRoles(request.participant);
   await requireMainChainIdentity(main, request.account, request.participant);
   return request;

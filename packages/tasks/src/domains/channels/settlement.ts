@@ -118,10 +118,12 @@ export const settleChannel = task({
         [...record.accounts, record.arbiter],
         `divide the pool of channel ${record.name}`,
       );
+
       const isRuling = channelRole(record, await main.me()) === "arbiter";
       const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
       const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
       requireWholePool(subject, payouts);
+
       const lines = payouts.map(async ({ account, amount, currency }) =>
         moneyLine(main, await participantName(main, account), amount, currency),
       );
@@ -132,6 +134,7 @@ export const settleChannel = task({
           `The pool is paid out ${isRuling ? "at once" : "when every member agrees"}. This cannot be undone.`,
         ],
       });
+
       return op(isRuling ? "channel.rule" : "channel.settle", { channel: id, payouts });
     });
     return await main.require(channels, id);

@@ -105,6 +105,7 @@ function reportTransfer(
 ): TaskReport {
   const subject = `${transferNoun(from)} ${seq} of ${shown.amount}`;
   const show = suggest("channel.show", shown.channel);
+
   if (status === "DELIVERED") return { message: delivered, next: [show] };
   if (status === "PENDING") {
     return {
@@ -112,17 +113,21 @@ function reportTransfer(
       next: [suggest("channel.relay", shown.channel)],
     };
   }
-  const [message, advice] =
-    status === "REFUNDED"
-      ? [
-          `${subject} did not arrive by its deadline, and was refunded`,
-          "You have the money back. Check the channel before you send it again.",
-        ]
-      : [
-          `the channel closed before ${subject} was confirmed`,
-          "The money is in the channel's pool, and counts as your deposit.",
-        ];
-  return { message, failure: new InputError(message, advice, status, { fix: show }) };
+
+  const failed = (message: string, advice: string) => ({
+    message,
+    failure: new InputError(message, advice, status, { fix: show }),
+  });
+  if (status === "REFUNDED") {
+    return failed(
+      `${subject} did not arrive by its deadline, and was refunded`,
+      "You have the money back. Check the channel before you send it again.",
+    );
+  }
+  return failed(
+    `the channel closed before ${subject} was confirmed`,
+    "The money is in the channel's pool, and counts as your deposit.",
+  );
 }
 
 /** The id of the channel that this client is connected to. */
@@ -187,6 +192,7 @@ async function confirmTransfer(
   requireTransferable(record, from, currency);
   const account = await memberAccount(clients, from, record);
   await requireFunds(source, amount, currency);
+
   const read = clients[to].get.bind(clients[to]);
   const obstacle = await deliveryObstacle(read, to, id, { account, amount, currency });
   if (obstacle !== undefined) {
@@ -197,6 +203,7 @@ async function confirmTransfer(
       { fix: suggest("channel.show", idToText("chan", id)) },
     );
   }
+
   const risk = "A quorum of the channel's validators controls all money in the channel.";
   await source.confirm({
     title: from === "main" ? `Deposit to channel ${record.name}` : `Withdraw from channel ${record.name}`,
@@ -237,6 +244,7 @@ async function awaitOutcome(
   const source = clients[transfer.from];
   const destination = clients[otherChain(transfer.from)];
   const key = { channel: id, seq: transfer.seq };
+
   let relayer: Relayer | undefined = Relayer.connect(clients, id, { only: transfer });
   // The money has left already. If the user declines to sign a relayed step, another relayer can still send it.
   const relay = () =>
@@ -245,21 +253,25 @@ async function awaitOutcome(
       relayer = undefined;
       return undefined;
     });
+
   const until = Date.now() + (source.options.timeoutMs ?? WAIT_MS_DEFAULT);
   let reason = "no relayer has delivered it";
   const failed = (error: unknown) => {
     reason = transientMessage(error);
     return undefined;
   };
+
   source.progress({ message: `Waiting for ${describeTransfer(transfer)} to arrive` });
   for (;;) {
     const round = await relay();
     reason = round?.problems[0]?.message ?? reason;
+
     if (await destination.get(receivedTransfers, key).catch(failed)) {
       // The acknowledgement frees one of the sender's pending slots. The money has arrived even if it fails.
       await relay();
       return "DELIVERED";
     }
+
     const sent = await source.get(sentTransfers, key).catch(failed);
     if (sent !== undefined && sent.status !== "PENDING") return sent.status;
     if (Date.now() > until) throw stillPending(transfer, reason, sent?.deadline);

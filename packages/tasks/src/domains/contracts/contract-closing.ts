@@ -48,28 +48,30 @@ export const returnContractUnit = task({
       const { terms } = contract;
       const account = acceptedAccount(contract);
       const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
+
       const term = durationInWords(await client.parameter("contractReturnTerm"));
       const arrears = Math.max(0, account.arrears - account.overpaid);
       const refund =
         arrears === 0
           ? "Your deposit and unused funds return"
           : "The arrears are taken from your funds and deposit. Anything that is left returns";
+
+      const unit = await unitSerial(client, terms.unit);
+      const provider = await participantName(client, terms.provider);
+      const lines = total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }];
+      if (arrears !== 0) {
+        lines.push(await moneyLine(client, "Your deposit", terms.deposit, terms.currency));
+        lines.push(await moneyLine(client, "Arrears so far", arrears, terms.currency));
+      }
       await client.confirm({
-        title: `Return ${await unitSerial(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
-        lines: [
-          ...(total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }]),
-          ...(arrears === 0
-            ? []
-            : [
-                await moneyLine(client, "Your deposit", terms.deposit, terms.currency),
-                await moneyLine(client, "Arrears so far", arrears, terms.currency),
-              ]),
-        ],
+        title: `Return ${unit} to ${provider}`,
+        lines,
         notes: [
           `${refund} unless the provider opens a dispute within ${term}.`,
           "You cannot dispute the charges after the return.",
         ],
       });
+
       return op("contract.return", { contract: id, reading: total });
     }),
   fixes: SHOW_CONTRACT,
@@ -256,6 +258,7 @@ export const ruleOnContract = task({
       const { contract: id, winner, custody } = input;
       const contract = await client.require(contracts, id);
       const { terms } = contract;
+
       const endsTerm = input.endTerm && isContractRunning(contract);
       const charges = chargesInDispute(contract, endsTerm);
       if (winner === "customer" && charges > 0 && input.waive === undefined) {
@@ -264,6 +267,7 @@ export const ruleOnContract = task({
           "Give the amount to waive, which may be zero.",
         );
       }
+
       const { waive: waiver = Amount.of(0) } = input;
       const isClosing = contract.status === "DISPUTED";
       const defaultAward = winner === "provider" ? awardLimit(contract) : Amount.of(0);
@@ -271,25 +275,23 @@ export const ruleOnContract = task({
       const isReturned =
         custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
       const feeFrom = OTHER_SIDE[winner];
+
+      const title = `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`;
+      const outcomeLines = isClosing
+        ? await closingLines(client, contract, award ?? 0, waiver)
+        : await chargeLines(client, contract, waiver, endsTerm);
+      const fee = contract.fees[feeFrom] ? terms.arbiterFee : 0;
+      const feeLine = await moneyLine(client, `Your fee, from the ${feeFrom}`, fee, terms.currency);
       const closingNote = isReturned ? "Custody passes to the provider." : "Custody stays where it is.";
       const termNote = endsTerm
         ? "The term ends now, and the customer must return the unit."
         : "The contract continues.";
       await client.confirm({
-        title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
-        lines: [
-          ...(await (isClosing
-            ? closingLines(client, contract, award ?? 0, waiver)
-            : chargeLines(client, contract, waiver, endsTerm))),
-          await moneyLine(
-            client,
-            `Your fee, from the ${feeFrom}`,
-            contract.fees[feeFrom] ? terms.arbiterFee : 0,
-            terms.currency,
-          ),
-        ],
+        title,
+        lines: [...outcomeLines, feeLine],
         notes: [isClosing ? closingNote : termNote],
       });
+
       return op("contract.rule", { contract: id, waiver, endsTerm, award, isReturned, feeFrom, digest });
     }),
   fixes: SHOW_CONTRACT,

@@ -143,6 +143,7 @@ async function documentsOf(client: TaskClient, { terms, dispute }: Contract) {
 export async function readContractPage(client: TaskClient, id: Id<"ctrt">): Promise<ContractPage> {
   const contract = await client.require(contracts, id);
   const { terms, status, account, until } = contract;
+
   const [unit, termNotes, right, reading, documents, warnings] = await Promise.all([
     client.get(publicUnits, terms.unit),
     describeContractTerms(client, terms),
@@ -151,6 +152,7 @@ export async function readContractPage(client: TaskClient, id: Id<"ctrt">): Prom
     documentsOf(client, contract),
     until === undefined ? [] : unitWarnings(client, terms.unit),
   ]);
+
   const reserved = account && until ? Math.min(account.funds, unreadReserve(terms, account)) : 0;
   const names = { serial: unit?.serial ?? shortId("unit", terms.unit), version: unit?.version };
   const next = nextContractStep(contract);

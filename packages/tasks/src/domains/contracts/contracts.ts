@@ -204,6 +204,7 @@ export const createContract = task({
         arbiterFee: input.arbiterFee ?? Amount.of(await client.parameter("arbiterFeeMin")),
         ...pricesOf(input),
       };
+
       await client.confirm({
         title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
         lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
@@ -213,6 +214,7 @@ export const createContract = task({
           "You cannot sell, pledge or scrap the unit until the contract ends.",
         ],
       });
+
       const ops = op("contract.offer", { ...fields, acceptBy: client.after(validFor) });
       return { readers: [customer, arbiter], ops };
     });
@@ -283,9 +285,11 @@ export const acceptContract = task({
           "CONTRACT_UNDERFUNDED",
         );
       }
+
       const reading = await requireRecentTotal(client, terms);
       const total = funds + deposit + arbiterFee;
       await requireFunds(client, total, currency);
+
       const start =
         reading === undefined ? [] : [`Billing starts at ${reading} ${terms.meter}. Check the unit's meter.`];
       await client.confirm({
@@ -304,6 +308,7 @@ export const acceptContract = task({
           "You confirm that you have the unit.",
         ],
       });
+
       return op("contract.accept", { contract, funds, reading });
     }),
   fixes: SHOW_CONTRACT,

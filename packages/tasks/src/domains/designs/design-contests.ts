@@ -54,17 +54,20 @@ async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acc
   const contester = await client.me();
   const { dismissals, currency } = await client.require(designVersions, id);
   const title = await quotedTitle(client, id);
-  if (
-    !(await withProvenState(client, (state) => isIndependent(state, contester, owner, client.now()), {
-      isDenialAbsent: true,
-    }))
-  ) {
+
+  const mayContest = await withProvenState(
+    client,
+    (state) => isIndependent(state, contester, owner, client.now()),
+    { isDenialAbsent: true },
+  );
+  if (!mayContest) {
     throw new InputError(
       `you are not independent of the owner of ${title}`,
       "Only a participant that is unrelated to the owner can contest a design.",
       "NOT_INDEPENDENT",
     );
   }
+
   const lapses = (await client.get(lapsedContests, { version: id, contester })) ?? 0;
   const bond = Amount.of(minContestBond(await client.parameter("contestBond"), dismissals + lapses));
   await client.confirm({

@@ -118,7 +118,47 @@ async function picturesOf(
 export async function draftVersion(client: TaskClient, input: DraftInput): Promise<Draft> {
   const { file, licenceFile, codeName, policy = "licensed" } = input;
   const isDirect = input.isDirect || codeName !== undefined;
-  if (codeName !== undefined && (policy !== "private" || input.images?.length)) {
+  requireConsistentAccess(input, policy, isDirect);
+
+  const publisher = await client.me();
+  const { stated, geometry, mesh } = await measureDesign(client, input);
+  const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
+  const images = await draftImages(await picturesOf(client, input, mesh));
+  const terms = licenceFile === undefined ? [] : [await withDigest(licenceFile, "terms")];
+  requireNoPublicCopy(content, [...images, ...terms]);
+
+  const name = safeFileName(file.name);
+  const complete: DesignMetadata = {
+    title: (input.title ?? name.replace(/\.[^.]*$/, "")).trim(),
+    description: (input.description ?? "").replaceAll("\r\n", "\n").trim(),
+    tags: [...new Set(input.tags?.map((it) => it.trim().toLowerCase()))],
+    licence: input.licence ?? (policy === "open" ? "unspecified" : "proprietary"),
+    images: images.map(({ digest, mediaType }) => ({ digest, mediaType })),
+    file: { name, ...stated },
+    ...(geometry === undefined ? {} : { geometry }),
+  };
+  const { metadata, listing } = applyCodeName(complete, codeName);
+  const metadataFile = metadataFileOf(metadata);
+
+  const process = processFilesOf(input.steps ?? []);
+  const digests = {
+    contentDigest: content.digest,
+    metaDigest: metadataFile.digest,
+    processDigest: process[0]?.digest,
+    termsDigest: terms[0]?.digest,
+  };
+  const fields = fieldsOf({ ...input, licence: metadata.licence, policy }, publisher, digests, geometry);
+  return {
+    content,
+    publicFiles: [metadataFile, ...process, ...images, ...terms],
+    metadata,
+    listing,
+    fields,
+  };
+}
+
+function requireConsistentAccess(input: DraftInput, policy: Version["policy"], isDirect: boolean): void {
+  if (input.codeName !== undefined && (policy !== "private" || input.images?.length)) {
     throw new InputError(
       "a code name is for a private design without pictures",
       "Choose that access, and remove any pictures.",
@@ -130,54 +170,37 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
       "Choose the policy licensed.",
     );
   }
-  const publisher = await client.me();
-  const { stated, geometry, mesh } = await measureDesign(client, input);
-  const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
+}
+
+/** Pictures with the same digest count once. */
+async function draftImages(pictures: readonly FileInput[]): Promise<(DraftFile & DesignImage)[]> {
   const images = new Map<string, DraftFile & DesignImage>();
-  for (const image of await picturesOf(client, input, mesh)) {
+  for (const image of pictures) {
     const mediaType = await imageMediaType(image.name, image.source);
     const draft = { ...(await withDigest(image, "image")), mediaType };
     images.set(bytesToKey(draft.digest), draft);
   }
-  const terms = licenceFile === undefined ? [] : [await withDigest(licenceFile, "terms")];
+  return [...images.values()];
+}
+
+function requireNoPublicCopy(content: DraftFile, publicFiles: readonly DraftFile[]): void {
   // Storing a public copy would also reveal the digest before the claim can be used.
-  const copy = [...images.values(), ...terms].find((it) => equalBytes(it.digest, content.digest));
+  const copy = publicFiles.find((it) => equalBytes(it.digest, content.digest));
   if (copy !== undefined) {
     throw new InputError(
       `${copy.name} is the design file itself`,
       "Images and licences are public. Use another file.",
     );
   }
-  const name = (file.name.split(/[/\\]/).at(-1) ?? "")
+}
+
+/** The last part of a path, without colons, leading dots and surrounding whitespace. */
+function safeFileName(path: string): string {
+  const name = path.split(/[/\\]/).at(-1) ?? "";
+  return name
     .replaceAll(":", "_")
     .replace(/^[.\s]+/, "")
     .trimEnd();
-  const complete: DesignMetadata = {
-    title: (input.title ?? name.replace(/\.[^.]*$/, "")).trim(),
-    description: (input.description ?? "").replaceAll("\r\n", "\n").trim(),
-    tags: [...new Set(input.tags?.map((it) => it.trim().toLowerCase()))],
-    licence: input.licence ?? (policy === "open" ? "unspecified" : "proprietary"),
-    images: [...images.values()].map(({ digest, mediaType }) => ({ digest, mediaType })),
-    file: { name, ...stated },
-    ...(geometry === undefined ? {} : { geometry }),
-  };
-  const { metadata, listing } = applyCodeName(complete, codeName);
-  const metadataFile = metadataFileOf(metadata);
-  const process = processFilesOf(input.steps ?? []);
-  const digests = {
-    contentDigest: content.digest,
-    metaDigest: metadataFile.digest,
-    processDigest: process[0]?.digest,
-    termsDigest: terms[0]?.digest,
-  };
-  const fields = fieldsOf({ ...input, licence: metadata.licence, policy }, publisher, digests, geometry);
-  return {
-    content,
-    publicFiles: [metadataFile, ...process, ...images.values(), ...terms],
-    metadata,
-    listing,
-    fields,
-  };
 }
 
 function applyCodeName(
@@ -246,6 +269,7 @@ function fieldsOf(
       "Choose the policy licensed.",
     );
   }
+
   const characteristics = (input.tolerances ?? []).map((it) => characteristicOf(it, geometry?.dimensions));
   checkNames(
     "material",
@@ -262,6 +286,7 @@ function fieldsOf(
     parents.map((it) => it.version),
     VERSION_PARENTS_MAX,
   );
+
   return {
     ...digests,
     bill: billOf(input),
@@ -272,7 +297,11 @@ function fieldsOf(
     remix: input.remix ?? (policy === "private" ? "none" : "open"),
     remixBps: input.remixBps ?? (price === 0 ? 0 : REMIX_BPS_DEFAULT),
     remixFloor: input.remixFloor,
-    ...{ policy, currency, price, characteristics, requiredSteps: machineSteps(steps) },
+    policy,
+    currency,
+    price,
+    characteristics,
+    requiredSteps: machineSteps(steps),
   };
 }
 

@@ -170,6 +170,7 @@ async function publishVersion(
     await requirePriceCovers(client, derivation, fields.price);
     return derivation.parents.map((it) => ({ version: it.version, bps: it.bps }));
   };
+
   const saltWhenUsable = await claimFile(client, run, content, async () => {
     await checkedParents();
     warnOfTolerances(client, fields.characteristics, metadata);
@@ -180,9 +181,17 @@ async function publishVersion(
     }
     if (revised === undefined) await warnOfSameTitle(client, metadata.title);
   });
+
   const stored: { readonly file: Id<"file">; readonly role: Attachment["role"] }[] = [];
-  for (const it of publicFiles) stored.push({ file: (await storeFile(client, it, run)).id, role: it.role });
-  if (listing) stored.push({ file: (await storeConfidential(client, run, listing, [])).id, role: "listing" });
+  for (const publicFile of publicFiles) {
+    const { id } = await storeFile(client, publicFile, run);
+    stored.push({ file: id, role: publicFile.role });
+  }
+  if (listing) {
+    const { id } = await storeConfidential(client, run, listing, []);
+    stored.push({ file: id, role: "listing" });
+  }
+
   const receipt = await run.submit("register", async () => {
     client.progress({ message: `Registering ${metadata.title}` });
     const registration = { ...fields, parents: await checkedParents(), salt: await saltWhenUsable() };
@@ -190,10 +199,12 @@ async function publishVersion(
       ? op("design.register", registration)
       : op("design.revise", { design: revised, ...registration });
   });
-  const { version } = receipt.event("design.registered");
+  const { design, version } = receipt.event("design.registered");
+
   // A file's record shows the digest of its plaintext. If it came before the version, anyone could claim and
   // register that digest during the upload.
   const { id: file } = await storeFile(client, content, run);
+
   const subject = { kind: "version", id: version } as const;
   const fee = input.accessFee ? { currency: fields.currency, amount: input.accessFee } : undefined;
   const { restriction } = input;
@@ -206,7 +217,8 @@ async function publishVersion(
     ...stored.toReversed().map((it) => op("file.attach", { ...it, subject })),
   ];
   for (const [at, batch] of batchesOf(ops).entries()) await run.submit(`attach ${at}`, () => batch);
-  return { design: receipt.event("design.registered").design, version, file, metadata };
+
+  return { design, version, file, metadata };
 }
 
 function warnOfTolerances(client: TaskClient, all: Version["characteristics"], { geometry }: DesignMetadata) {
@@ -271,13 +283,16 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
   const metadata = await readMetadata(client, id);
   const content = await contentRecord(client, id);
   const policy = input.policy ?? previous.policy;
+
   const kept = (name: string, amount: Amount | undefined, currency = previous.currency) => {
     if (currency === input.currency || !amount) return amount;
     throw new InputError(`the previous ${name} is in ${currency}`, `Give the ${name} in ${input.currency}.`);
   };
+
   const terms = policy === "open" ? undefined : await client.get(accessTerms, { kind: "version", id });
   // The other formats state their own unit.
   const isStillStl = metadata?.file.format === "stl" && formatOf(input.file.name) === "stl";
+
   return {
     ...input,
     unit: input.unit ?? (isStillStl ? metadata.file.unit : undefined),

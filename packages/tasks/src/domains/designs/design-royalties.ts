@@ -59,6 +59,7 @@ export async function deriveFrom(
     const parent = await client.require(designVersions, version);
     const title = JSON.stringify(await versionTitle(client, version));
     await requireRemixable(client, version, parent, title);
+
     const bps = offered ?? parent.remixBps;
     if (bps < parent.remixBps) {
       throw new InputError(
@@ -74,9 +75,11 @@ export async function deriveFrom(
         "CURRENCY_MISMATCH",
       );
     }
+
     parents.push({ version, bps, minIn: parent.minIn });
     depth = Math.max(depth, parent.depth + 1);
   }
+
   const total = parents.reduce((sum, it) => sum + it.bps, 0);
   if (total > BPS) {
     throw new InputError(
@@ -85,6 +88,7 @@ export async function deriveFrom(
     );
   }
   if (depth > DEPTH_MAX) throw lineageTooLarge();
+
   return { parents: parents.toSorted((a, b) => compareBytes(a.version, b.version)), depth, currency };
 }
 
@@ -106,6 +110,7 @@ async function requireRemixable(client: TaskClient, id: Id<"vers">, parent: Vers
       "WRONG_STATUS",
     );
   }
+
   if (await mayRemix(client, id, parent)) return;
   if (parent.remix === "none") {
     throw new InputError(
@@ -114,8 +119,10 @@ async function requireRemixable(client: TaskClient, id: Id<"vers">, parent: Vers
       "REMIX_REFUSED",
     );
   }
+
   const me = await client.me();
-  const name = await participantName(client, (await client.require(designs, parent.design)).owner);
+  const { owner } = await client.require(designs, parent.design);
+  const name = await participantName(client, owner);
   throw new InputError(
     `${title} can be remixed only with its owner's approval`,
     `Ask ${name} to approve you.`,
@@ -157,8 +164,10 @@ export async function requirePriceCovers(client: TaskClient, derivation: Derivat
   const unregistered = toId("vers", new Uint8Array(ID_BYTES));
   const refusalAt = (amount: number) =>
     catchRefusal(() => computePayoutTable(state, unregistered, derivation, Amount.of(amount)));
+
   const refusal = refusalAt(price);
   if (refusal === undefined) return;
+
   if (refusal.code === "CURRENCY_MISMATCH") {
     throw new InputError(
       `an ancestor earns its royalty in another currency than ${derivation.currency}`,
@@ -169,17 +178,25 @@ export async function requirePriceCovers(client: TaskClient, derivation: Derivat
   if (refusalAt(Amount.max) !== undefined) {
     throw new InputError("the ancestors' shares total more than 100%", "Use other parents.", refusal.code);
   }
-  let [refused, accepted]: [number, number] = [price, Amount.max];
-  while (accepted - refused > 1) {
-    const middle = refused + Math.floor((accepted - refused) / 2);
-    if (refusalAt(middle) === undefined) accepted = middle;
-    else refused = middle;
-  }
+
+  const accepted = lowestAccepted(price, (amount) => refusalAt(amount) === undefined);
   throw new InputError(
     `a price of ${await client.money(price, derivation.currency)} does not cover the royalties of the remixed designs`,
     `Set a price of at least ${await client.money(accepted, derivation.currency)}.`,
     refusal.code,
   );
+}
+
+/** Binary search between `refusedPrice` and the largest amount, which must be accepted. */
+function lowestAccepted(refusedPrice: number, isAccepted: (price: number) => boolean): number {
+  let refused = refusedPrice;
+  let accepted: number = Amount.max;
+  while (accepted - refused > 1) {
+    const middle = refused + Math.floor((accepted - refused) / 2);
+    if (isAccepted(middle)) accepted = middle;
+    else refused = middle;
+  }
+  return accepted;
 }
 
 /** Who receives the price of one unit: the version's own authors first, and then its ancestors'. */

@@ -53,6 +53,7 @@ export const createKit = task({
   async execute(client, { job, fee, ...input }, run) {
     const settings = await withDigest(input.settings);
     const report = input.report && (await withDigest(input.report));
+
     // Publishing first means that a refusal leaves no stored files behind.
     const receipt = await run.submit("publish", async () => {
       await requirePublishable(client, job, settings);
@@ -68,6 +69,7 @@ export const createKit = task({
       return op("kit.publish", { job, reportDigest: report?.digest ?? ZERO_DIGEST, fee });
     });
     const { kit } = receipt.event("kit.published");
+
     const attach = async (file: FileInput, role: "settings" | "report") => {
       const { id } = await storeFile(client, file, run);
       await run.submit(`attach ${role}`, () =>
@@ -75,6 +77,7 @@ export const createKit = task({
       );
       return id;
     };
+
     return {
       kit,
       settings: await attach(settings, "settings"),
@@ -104,6 +107,7 @@ async function requirePublishable(
   const job = shortId("job", id);
   const notPassed = (problem: string, advice = "Run a new test job.", fix?: Suggestion) =>
     new InputError(`${job} ${problem}`, advice, "TEST_NOT_PASSED", { fix });
+
   if (type !== "test") throw notPassed("is not a test job");
   if (failed > 0) throw notPassed("has units that failed inspection");
   if (status === "ABORTED") throw notPassed("was aborted");
@@ -111,6 +115,7 @@ async function requirePublishable(
   if (status !== "COMPLETED") {
     throw notPassed("is still open", "Close it first.", suggest("production.job.close", idToText("job", id)));
   }
+
   if (!equalBytes(settings.digest, settingsDigest)) {
     throw new InputError(
       `${settings.name} differs from the settings that ${job} was started with`,
@@ -118,6 +123,7 @@ async function requirePublishable(
       "ATTACHMENT_MISMATCH",
     );
   }
+
   const existing = await client.get(kitSettings, { version, settingsDigest });
   if (existing !== undefined) {
     throw new InputError("these settings are already published for this design", "", "DUPLICATE", {

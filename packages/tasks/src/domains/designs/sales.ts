@@ -132,6 +132,7 @@ export const acceptDesignSale = task({
         if (!isUnchecked || (await hasDirectFiles(client, design))) {
           await requireReadableFiles(client, design);
         }
+
         const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
         await client.confirm({
           terms: termsDigest(design, head, current, price, offeredAt),
@@ -151,6 +152,7 @@ export const acceptDesignSale = task({
             ...contested.map((it) => `Version ${it.record.seq} is contested, and an arbiter may retire it.`),
           ],
         });
+
         return op("design.accept", { design, head, current, price, offeredAt });
       },
       { isLast: false },

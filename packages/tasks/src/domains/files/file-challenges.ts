@@ -66,6 +66,7 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
       { fix: suggest("file.download", idToText("file", file)) },
     );
   }
+
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
   if (status === "WAITING") {
@@ -109,29 +110,28 @@ export const ruleOnFile = task({
     const digest = await documentDigest(statement);
     const record = await client.require(fileRequests, request);
     const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);
+
     await run.submit("rule", async () => {
       await requireArbiter(client, request, record);
+
       const problem = await examine(client, run, request, record);
       const payee = await participantName(client, isUpheld ? record.requester : owner);
       const { fee } = record;
+      const lines = fee
+        ? [{ label: `${payee} receives the access fee`, value: await client.money(fee.amount, fee.currency) }]
+        : [];
+      const finding =
+        problem === undefined
+          ? "The file decrypts and matches its digest."
+          : `Fetching the file failed: ${problem}.`;
       await client.confirm({
         title: `${isUpheld ? "Uphold" : "Dismiss"} the challenge of ${shortId("file", record.file)}`,
-        lines: fee
-          ? [
-              {
-                label: `${payee} receives the access fee`,
-                value: await client.money(fee.amount, fee.currency),
-              },
-            ]
-          : [],
-        notes: [
-          problem === undefined
-            ? "The file decrypts and matches its digest."
-            : `Fetching the file failed: ${problem}.`,
-        ],
+        lines,
+        notes: [finding],
       });
       return op("file.rule", { request, upheld: isUpheld, digest });
     });
+
     const stored = await storeFile(client, { ...statement, digest, readers: [owner, record.requester] }, run);
     return { statement: stored.id };
   },

@@ -50,6 +50,7 @@ export async function readFileDetails(client: TaskClient, id: Id<"file">): Promi
     restrictionText(client, terms.restriction),
     record.status === "LIVE" ? client.api.fileCopies(id) : undefined,
   ]);
+
   const custodians = custody?.shares.map((it) => it.custodian) ?? [];
   const { threshold, sharedAt } = custody ?? {};
   return {

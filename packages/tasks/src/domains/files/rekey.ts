@@ -315,9 +315,14 @@ async function requireReplaceable(client: TaskClient, file: FileRef): Promise<vo
   const challenged = (await client.get(fileRequestCounts, file.id))?.challenged ?? 0;
   const isContested = (await versionOfFile(client, file))?.status === "CONTESTED";
   const disputes = attachedTo && (await client.get(disputedOrderCounts, attachedTo));
-  if (challenged === 0 && !isContested && disputes === undefined) return;
-  const openCase = challenged > 0 ? "a challenge" : isContested ? "a contest" : "the dispute of an order";
-  throw new InputError(
+
+  if (challenged > 0) throw keptAsEvidence("a challenge");
+  if (isContested) throw keptAsEvidence("a contest");
+  if (disputes !== undefined) throw keptAsEvidence("the dispute of an order");
+}
+
+function keptAsEvidence(openCase: string): InputError {
+  return new InputError(
     `the file is evidence in ${openCase}, so it keeps its bytes`,
     "Repeat this when the case has ended.",
     "WRONG_STATUS",

@@ -48,12 +48,14 @@ export const releaseFileKey = task({
     const file = await ownEncryptedFile(client, record.file);
     const key = await keyFromOwnCopy(client, file);
     if (key === undefined) throw noOwnCopyError(file);
+
     const confirm = async () =>
       client.confirm({
         title: `Release the key of ${shortId("file", file.id)} to ${await participantName(client, record.requester)}`,
         lines: [{ label: "Reason for the request", value: record.reason.kind }],
         notes: ["The reader keeps the key. This cannot be undone."],
       });
+
     // A node can pass a release to the reader and withhold it. An accepted request then stays in the inbox.
     const wasAccepted = isRequestAccepted(record, file.record);
     if (!wasAccepted) {
@@ -63,6 +65,7 @@ export const releaseFileKey = task({
         return op("file.accept", { request });
       });
     }
+
     return await run.submit("release", async () => {
       if (wasAccepted) await confirm();
       const encrypted = encryptReleasedKey(key, bindingOf(client, file), record.recipient);

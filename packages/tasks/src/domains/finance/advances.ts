@@ -187,6 +187,7 @@ export const consentToChange = task({
           "WRONG_STATUS",
         );
       }
+
       const { lines, notes = [] } = await describeProposal(client, order, proposal);
       await client.confirm({
         terms: termsDigest(input.advance, proposal),
@@ -197,6 +198,7 @@ export const consentToChange = task({
           `You are owed ${await client.money(repayment, currency)}. What the order does not repay becomes an unsecured invoice against the maker.`,
         ],
       });
+
       return op("advance.consent", { ...input, proposal });
     }),
   fixes,

@@ -177,6 +177,7 @@ export const acceptReceivable = task({
     run.submitOnly(async () => {
       const { receivable, invoice } = await readWithInvoice(client, id);
       const { holder: from, amount, currency, offer } = receivable;
+
       if (offer === undefined || client.now() > offer.until) {
         throw new InputError(
           `receivable ${shortId("rcv", id)} is not on offer`,
@@ -184,6 +185,7 @@ export const acceptReceivable = task({
           "WRONG_STATUS",
         );
       }
+
       const { price, repayment, hasRecourse } = offer;
       if (maxPrice !== undefined && price > maxPrice) {
         throw new InputError(
@@ -193,6 +195,7 @@ export const acceptReceivable = task({
         );
       }
       await requireFunds(client, price, currency);
+
       const terms = { amount, price, repayment, hasRecourse };
       const seller = await participantName(client, from);
       await client.confirm({
@@ -207,6 +210,7 @@ export const acceptReceivable = task({
             : "Without recourse: you bear the risk that the debtor defaults.",
         ],
       });
+
       return op("receivable.accept", { receivable: id, from, ...terms });
     }),
   report: withInvoice("Accepted the offer."),

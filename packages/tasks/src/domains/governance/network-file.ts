@@ -97,6 +97,7 @@ export function parseNetworkFile(json: unknown): NetworkFile {
     );
   }
   if (file.genesis.body.channel !== undefined) throw invalid("the file holds the genesis of a channel");
+
   const genesisJson = toJson(genesisSchema, file.genesis);
   const chainId = validatedChainId(genesisJson);
   const digest = chainDigest(

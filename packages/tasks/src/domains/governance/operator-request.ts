@@ -170,6 +170,7 @@ export function checkOperatorDetails<T extends FounderDetails & { readonly addre
       throw new InputError(`invalid ${field} ${JSON.stringify(input[field])}`, "Check the value.");
     }
   }
+
   if (isJoining(input) && input.address === undefined) {
     throw new InputError(
       "a request to join a running network needs a validator",
@@ -182,6 +183,7 @@ export function checkOperatorDetails<T extends FounderDetails & { readonly addre
       "Leave them out. A registrar or a proposal can grant them after you have joined.",
     );
   }
+
   const selfAttested = input.issues.find((it) => input.attests.includes(it));
   if (selfAttested !== undefined) {
     throw new InputError(
@@ -189,6 +191,7 @@ export function checkOperatorDetails<T extends FounderDetails & { readonly addre
       "Keep one of the two offices. A founder that is another legal entity must hold the other.",
     );
   }
+
   return { ...input, ...checkProfile(input) };
 }
 

@@ -116,6 +116,7 @@ export async function listProposals(client: TaskClient): Promise<readonly Found<
 /** Finds a proposal by id, id prefix or subject. A subject means its pending proposal, or else its newest. */
 export async function findProposal(client: TaskClient, text: string): Promise<Found<"prop", Proposal>> {
   if (text.startsWith("prop1")) return await resolve(client, proposals, text);
+
   const isAbout = async ({ action }: Proposal) =>
     (await subjectOf(client, action)).toLowerCase() === text.toLowerCase();
   const matches: Found<"prop", Proposal>[] = [];
@@ -123,25 +124,28 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
     const record = (await isAbout(claimed)) ? await client.require(proposals, id) : undefined;
     if (record !== undefined && (await isAbout(record))) matches.push({ id, record });
   }
+
   const pending = matches.filter((it) => isPendingProposal(it.record));
-  const [found] = [...pending, ...matches];
+  const found = pending[0] ?? matches[0];
   if (found === undefined) {
     throw new InputError(`no proposal is about ${JSON.stringify(text)}`, "", "NOT_FOUND", {
       fix: suggest("governance.proposal.list"),
     });
   }
   if (pending.length <= 1) return found;
-  const choices = await Promise.all(
-    pending.map(
-      async (it) =>
-        `  ${shortId("prop", it.id)}  ${await describeAction(client, it.record.action)} (by ${await participantName(client, it.record.proposer)}, closes ${timeToText(it.record.closesAt)})`,
-    ),
-  );
+
+  const choices = await Promise.all(pending.map((it) => describeChoice(client, it)));
   throw new InputError(
     `${pending.length} pending proposals are about ${JSON.stringify(text)}`,
     `Use one of these ids instead:\n${choices.join("\n")}`,
     "AMBIGUOUS",
   );
+}
+
+async function describeChoice(client: TaskClient, { id, record }: Found<"prop", Proposal>): Promise<string> {
+  const action = await describeAction(client, record.action);
+  const proposer = await participantName(client, record.proposer);
+  return `  ${shortId("prop", id)}  ${action} (by ${proposer}, closes ${timeToText(record.closesAt)})`;
 }
 
 /** G-1: the pending proposals that compete with this action, including those for the same action. */

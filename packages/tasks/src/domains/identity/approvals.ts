@@ -115,12 +115,14 @@ export async function describeApproval(reader: TaskClient, request: ApprovalRequ
   const ops = operationsOf(request) ?? [];
   const steps = await describeOperations(client, await withBatchCounts(client, ops), { checksMarks: true });
   const [first, ...others] = steps;
+
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   // An outcome is computed from the current state, which a decided request may have changed.
   const undecided = request.status === "PENDING" ? ops : [];
   const outcomes = await Promise.all(
     undecided.map(async (it) => (await unlessUnreadable(outcomeLines(client, it))) ?? unknown),
   );
+
   return {
     title: steps.map((it) => it.title).join(". ") || "An invalid request",
     lines: [

@@ -68,27 +68,11 @@ export const rotateKey = task({
       client.reportResumed();
       return client.warn(OLD_KEY_OPENS_FILES);
     }
+
     // I-6: the ledger ends the delegations by itself if the recovery key signs.
     const isRecovery = !equalBytes(current, await client.publicKey());
     await run.submitOnly(async () => {
-      const title = `Replace the key of ${await participantName(client, me)}`;
-      const { staffGeneration, delegates, pendingRecoveryKey } = await client.require(participants, me);
-      const label = isRecovery || endDelegations ? "Loses its access" : "Keeps its access";
-      const names = await Promise.all(delegates.map((it) => participantName(client, it)));
-      if (staffGeneration !== undefined) names.push("Your staff");
-      // In members mode, a recovery key cannot list machines.
-      const machineIds = isRecovery ? [] : await activeMachineIds(client, me);
-      await client.confirm({
-        title,
-        lines: [
-          ...names.map((value) => ({ label, value })),
-          ...machineIds.map((value) => ({ label: "Keeps its key", value })),
-        ],
-        notes: [
-          "The old key can no longer sign transactions, and all sessions end.",
-          ...(pendingRecoveryKey === undefined ? [] : [PENDING_KEY_DISCARDED]),
-        ],
-      });
+      await confirmRotation(client, me, { isRecovery, endDelegations });
       const proof = await client.proofs.participantKey(signer, me);
       return [
         ...(endDelegations && !isRecovery ? [op("delegation.revokeAll", {})] : []),
@@ -96,23 +80,66 @@ export const rotateKey = task({
         ...(await renewMessageKey(client, signer)),
       ];
     });
-    // Read again, because a thief can add a delegate until the rotation executes.
-    const rotated = await client.require(participants, me);
-    for (const delegate of rotated.delegates) {
-      client.warn(
-        `${await participantName(client, delegate)} can still act for you. Revoke the delegation if you did not grant it.`,
-      );
-    }
-    if (rotated.staffGeneration !== undefined && !isRecovery && !endDelegations) {
-      client.warn("Your staff can still act for you. If the old key was stolen, remove them all.");
-    }
-    // Only a verified participant can register machines.
-    if (rotated.memberSince !== undefined) client.warn(MACHINES_KEEP_KEYS);
-    client.warn(OLD_KEY_OPENS_FILES);
-    if (isRecovery || endDelegations) client.warn(DEBTS_REMAIN);
+
+    await warnOfRemainingAccess(client, me, { isRecovery, endDelegations });
   },
   report: "Replaced your key.",
 });
+
+interface Rotation {
+  /** Whether the recovery key signs. */
+  readonly isRecovery: boolean;
+  readonly endDelegations: boolean;
+}
+
+async function confirmRotation(
+  client: TaskClient,
+  me: Id<"acct">,
+  { isRecovery, endDelegations }: Rotation,
+): Promise<void> {
+  const title = `Replace the key of ${await participantName(client, me)}`;
+  const { staffGeneration, delegates, pendingRecoveryKey } = await client.require(participants, me);
+
+  const label = isRecovery || endDelegations ? "Loses its access" : "Keeps its access";
+  const names = await Promise.all(delegates.map((it) => participantName(client, it)));
+  if (staffGeneration !== undefined) names.push("Your staff");
+  // In members mode, a recovery key cannot list machines.
+  const machineIds = isRecovery ? [] : await activeMachineIds(client, me);
+
+  await client.confirm({
+    title,
+    lines: [
+      ...names.map((value) => ({ label, value })),
+      ...machineIds.map((value) => ({ label: "Keeps its key", value })),
+    ],
+    notes: [
+      "The old key can no longer sign transactions, and all sessions end.",
+      ...(pendingRecoveryKey === undefined ? [] : [PENDING_KEY_DISCARDED]),
+    ],
+  });
+}
+
+async function warnOfRemainingAccess(
+  client: TaskClient,
+  me: Id<"acct">,
+  { isRecovery, endDelegations }: Rotation,
+): Promise<void> {
+  // Read again, because a thief can add a delegate until the rotation executes.
+  const rotated = await client.require(participants, me);
+  for (const delegate of rotated.delegates) {
+    client.warn(
+      `${await participantName(client, delegate)} can still act for you. Revoke the delegation if you did not grant it.`,
+    );
+  }
+  if (rotated.staffGeneration !== undefined && !isRecovery && !endDelegations) {
+    client.warn("Your staff can still act for you. If the old key was stolen, remove them all.");
+  }
+
+  // Only a verified participant can register machines.
+  if (rotated.memberSince !== undefined) client.warn(MACHINES_KEEP_KEYS);
+  client.warn(OLD_KEY_OPENS_FILES);
+  if (isRecovery || endDelegations) client.warn(DEBTS_REMAIN);
+}
 
 export const setRecoveryKey = task({
   name: "participant.set-recovery-key",

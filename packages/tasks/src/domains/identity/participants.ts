@@ -51,6 +51,7 @@ async function confirmRoles(
   const record = await client.require(participants, participant);
   const name = await participantName(client, participant);
   const isGrant = verb === "grant";
+
   // L-101: the participant's own registrar can replace another registrar's grant.
   const me = await client.me();
   const isMine = (id: Id<"acct"> | undefined) => id !== undefined && equalBytes(id, me);
@@ -68,6 +69,7 @@ async function confirmRoles(
       { fix: suggest("participant.show", idToText("acct", participant)) },
     );
   }
+
   await client.confirm({
     title: `Change the roles of ${name}`,
     lines: [{ label: isGrant ? "Grant" : "Revoke", value: roles.join(", ") }],

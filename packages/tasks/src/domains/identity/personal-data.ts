@@ -23,9 +23,8 @@ async function askEveryServer<Response>(client: TaskClient, route: RegistrarRout
   const ask = async (server: ListedServer) => {
     const registrar = await participantName(client, server.participant);
     try {
-      return {
-        answers: [{ registrar, answer: await callRegistrarAs(client, { server, signer }, route, {}) }],
-      };
+      const answer = await callRegistrarAs(client, { server, signer }, route, {});
+      return { answers: [{ registrar, answer }] };
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       // A server without the registrar's feature has no such route.
@@ -35,9 +34,12 @@ async function askEveryServer<Response>(client: TaskClient, route: RegistrarRout
       };
     }
   };
-  const results = await Promise.all((await registrarServers(client)).map(ask));
+
+  const servers = await registrarServers(client);
+  const results = await Promise.all(servers.map(ask));
   const failures = results.flatMap((it) => it.failure ?? []);
   if (failures.length === 0) return results.flatMap((it) => it.answers);
+
   throw new InputError(
     "not every registrar's server completed the request",
     failures.join("\n"),

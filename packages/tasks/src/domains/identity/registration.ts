@@ -53,15 +53,18 @@ export async function requestRegistration(
   const legalId = typeof legal === "string" ? legal : undefined;
   if (legalId !== undefined) requireLength("register number", legalId, LEGAL_ID_BYTES_MAX);
   const legalDigest = typeof legal === "string" ? legalDigestOf(country, legal) : legal;
+
   const registrar = input.registrar ?? (await onlyRegistrar(client));
   await requireRegistrar(client, registrar);
   const signer = await input.signer();
   await requireUnusedKey(client, signer.publicKey);
+
   const recoverySigner = input.recoveryCode === undefined ? undefined : signerOfCode(input.recoveryCode);
   const recovery = recoverySigner && {
     key: recoverySigner.publicKey,
     proof: client.proofs.recoveryKey(recoverySigner, signer.publicKey),
   };
+
   const applicant = { name, country, legalDigest, recovery };
   const proof = await client.proofs.firstKey(signer, applicant, registrar);
   return {
@@ -144,6 +147,7 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
   const { key, proof, legalDigest, name, country, recovery, legalId = "see the document" } = input.request;
   const roles = [...new Set(input.roles)];
   requireTradingRoles(roles, "grant");
+
   const registered = await run.submit("register", async () => {
     await checkApproval(client, input);
     await client.confirm({
@@ -158,6 +162,7 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
     return op("participant.register", { key, proof, legalDigest, name, country, recovery });
   });
   const { participant } = registered.event("participant.registered");
+
   if (roles.length > 0) {
     await run.submit("grant", () =>
       roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
@@ -230,6 +235,7 @@ async function checkApproval(client: TaskClient, input: Approval): Promise<void>
   const { name, country, legalId, registrar } = request;
   verifyKeyRequest(client, request);
   requireClearName(name);
+
   const me = await client.me();
   await requireRegistrar(client, me);
   if (!equalBytes(me, registrar)) {
@@ -239,6 +245,7 @@ async function checkApproval(client: TaskClient, input: Approval): Promise<void>
       "NOT_YOURS",
     );
   }
+
   // The registrar recomputes the digest. Otherwise one legal entity could register two accounts that count as independent.
   const expected = input.legalDigest ?? (legalId === undefined ? undefined : legalDigestOf(country, legalId));
   if (expected === undefined || !equalBytes(expected, request.legalDigest)) {
@@ -248,6 +255,7 @@ async function checkApproval(client: TaskClient, input: Approval): Promise<void>
       "DIGEST_MISMATCH",
     );
   }
+
   await requireUnusedKey(client, request.key);
   if (input.allowsSameName !== true && (await isNameTaken(client, name))) {
     throw new InputError(

@@ -64,6 +64,7 @@ export const appointServer = task({
       }
       const old = await findServer(client, key);
       if (old === undefined && (await client.get(keys, key)) !== undefined) throw unusableKey();
+
       const bounds = input.mayGrant ?? input.people ?? input.cap ?? old?.staff.administers;
       const roles: StaffRole[] = bounds === undefined ? ["integration"] : ["integration", "administrator"];
       const title = `${old === undefined ? "Appoint" : "Renew"} your integration server`;
@@ -73,17 +74,20 @@ export const appointServer = task({
       ];
       const { period = old?.staff.period ?? DEFAULT_PERIOD } = input;
       const terms = await confirmStaffTerms(client, title, { ...input, roles, period }, notes, old?.staff);
+
       if (old === undefined) return op("delegation.appoint", { ...terms, key, proof, keyUntil: terms.until });
       return [
         op("delegation.update", { to: old.member, ...terms }),
         op("delegation.renewDevices", { keys: [key], until: terms.until }),
       ];
     });
+
     const server = await findServer(client, key);
     if (server === undefined) throw unusableKey();
     const { member, until } = server;
     await sharePartnersWith(client, run, member);
     await shareOrderKeys(client, [member]);
+
     const endorsement = await endorse(client.light.chain, await client.participantSigner(), key, until);
     return { member, until, endorsement };
   },

@@ -190,6 +190,7 @@ export async function confirmStaffTerms(
 ) {
   const money = async (amount: Amount | undefined, kept: StaffTerms["limit"]) =>
     amount === undefined ? kept : { amount, currency: (await client.currency(input.currency)).code };
+
   const roles = [...new Set(input.roles)];
   const old = before?.administers;
   const { period, mayGrant = old?.roles, people: peopleMax = old?.peopleMax } = input;
@@ -208,6 +209,7 @@ export async function confirmStaffTerms(
       "Add the role administrator, or leave them out.",
     );
   }
+
   const terms = {
     roles,
     limit: await money(input.limit, before?.limit),
@@ -216,6 +218,7 @@ export async function confirmStaffTerms(
     grants: input.allow?.flat() ?? before?.grants,
     until: client.after(input.validFor),
   };
+
   const lines = [...(await describeStaff(client, terms)), { label: "Ends", value: timeToText(terms.until) }];
   await client.confirm({ title, lines, notes });
   return terms;
@@ -337,6 +340,7 @@ export const changeStaff = task({
           fix: suggest("participant.staff.list"),
         });
       }
+
       const { roles = old.staff.roles, period = old.staff.period, validFor = { at: old.until } } = input;
       const notes = old.staff.administers && !roles.includes("administrator") ? [APPOINTEES_END] : [];
       const values = { ...input, roles, period, validFor };
@@ -347,6 +351,7 @@ export const changeStaff = task({
         notes,
         old.staff,
       );
+
       // A key that lasted as long as the appointment still does. Short-lived keys keep their expiry.
       const devices = (await getIfReadable(client, managedAccounts, to))?.devices ?? [];
       const renewal = devices

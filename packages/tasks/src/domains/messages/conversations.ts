@@ -74,15 +74,28 @@ async function entryOf(client: TaskClient, message: Message, subject: Subject): 
     shown: [],
     rejected: 0,
   };
+
   if (subject.kind !== "order") return entry;
   if (body.kind === "address" || body.kind === "destination") {
     return { ...entry, isOrderAddress: matchesOrder(body, await client.require(orders, subject.id)) };
   }
   if (body.kind !== "evidence") return entry;
+
+  const shown = await verifiedEvidence(client, body.items, subject);
+  return { ...entry, shown, rejected: body.items.length - shown.length };
+}
+
+/** The distinct authentic messages between the order's buyer and maker, oldest first. */
+async function verifiedEvidence(
+  client: TaskClient,
+  items: Extract<Message["body"], { kind: "evidence" }>["items"],
+  subject: Extract<Subject, { kind: "order" }>,
+): Promise<ConversationEntry[]> {
   const verifier = new MessageVerifier(client);
-  const shown = new Map<string, ConversationEntry>();
   const { buyer, maker } = (await client.require(orders, subject.id)).terms;
-  for (const item of body.items) {
+
+  const shown = new Map<string, ConversationEntry>();
+  for (const item of items) {
     const { topic, from, to } = item.header;
     const isBetweenParties = [buyer, maker].every((it) => equalBytes(it, from) || equalBytes(it, to));
     const isOfOrder =
@@ -92,8 +105,8 @@ async function entryOf(client: TaskClient, message: Message, subject: Subject): 
       shown.set(verified.id, await entryOf(client, verified, subject));
     }
   }
-  const inOrder = [...shown.values()].sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
-  return { ...entry, shown: inOrder, rejected: body.items.length - shown.size };
+
+  return [...shown.values()].sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
 }
 
 /** The verified messages about a subject, oldest first. Without `peer`, those with all participants. */
@@ -115,7 +128,8 @@ export async function defaultRecipient(
   const me = await client.me();
   if (subject.kind === "order") {
     const { buyer, maker } = (await client.require(orders, subject.id)).terms;
-    return equalBytes(me, buyer) ? maker : equalBytes(me, maker) ? buyer : undefined;
+    if (equalBytes(me, buyer)) return maker;
+    return equalBytes(me, maker) ? buyer : undefined;
   }
   if (subject.kind === "application") return (await client.require(participants, me)).registrar;
   const buyer = subject.kind === "rfq" ? (await client.require(rfqs, subject.id)).buyer : undefined;

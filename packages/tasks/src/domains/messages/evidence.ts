@@ -65,6 +65,7 @@ export const showToArbiter = task({
     if (!isDisputed(record)) {
       throw new InputError("the order is not disputed", "Open a dispute first.", "WRONG_STATUS");
     }
+
     const { buyer, maker } = record.terms;
     const to = currentArbiter(record);
     const peer = equalBytes(me, buyer) ? maker : buyer;
@@ -72,10 +73,12 @@ export const showToArbiter = task({
     // The other party could otherwise send an item that is too large to pass on.
     const items = messages.filter((it) => it.body.kind !== "evidence");
     if (items.length === 0) throw new InputError("the order has no messages", "", "NOT_FOUND");
+
     const earlier = await readConversation(client, { kind: "order", id: order }, to);
     const shown = new Set(
       earlier.flatMap((it) => (equalBytes(it.header.to, to) ? it.shown : [])).map((it) => it.id),
     );
+
     for (const part of inParts(items.filter((it) => !shown.has(it.id)))) {
       await postMessage(client, {
         topic: { kind: "order", id: order },

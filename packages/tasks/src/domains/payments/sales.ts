@@ -19,14 +19,19 @@ export async function confirmPurchase(
   const { price, acknowledged, coreCharge: charge } = acceptance;
   const isFree = price === undefined && charge === undefined;
   if (isFree && acknowledged === undefined) return acceptance;
+
   const name = await participantName(client, seller);
   const lines: SummaryLine[] = [];
-  for (const [label, it] of [
-    [`You pay ${name}`, price],
-    ["Held as a core deposit", charge],
-  ] as const) {
-    if (it !== undefined) lines.push({ label, value: await client.money(it.amount, it.currency) });
+  if (price !== undefined) {
+    lines.push({ label: `You pay ${name}`, value: await client.money(price.amount, price.currency) });
   }
+  if (charge !== undefined) {
+    lines.push({
+      label: "Held as a core deposit",
+      value: await client.money(charge.amount, charge.currency),
+    });
+  }
+
   const note =
     charge &&
     `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;

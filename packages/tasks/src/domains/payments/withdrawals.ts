@@ -58,6 +58,7 @@ export const withdrawMoney = task({
     const holder = requireHolderName(input.holder);
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
     const payout = { salt: toDigest(salt), holder, iban };
+
     const receipt = await run.submit("withdraw", async () => {
       await requireAvailable(client, amount, currency);
       const redeem = op("pay.redeem", { amount, currency, payout: payoutDigest(client.chainId, payout) });
@@ -72,6 +73,7 @@ export const withdrawMoney = task({
           "A withdrawal cannot be cancelled. If the bank rejects it, the money returns to your balance.",
         ],
       });
+
       // The server learns the account first, so no money is held unless the server can pay it out.
       if (client.options.dryRun !== true) {
         await client.checkBeforeUpload([redeem], () => run.isSigned("withdraw"));

@@ -38,12 +38,14 @@ function rateField(activity: RewardActivity, each: string) {
 function checkTerms({ rates, cap, budget, attestors, regions }: FieldsOf<"reward.open">): void {
   const invalid = (message: string, advice: string) =>
     new InputError(message, advice, "REWARD_TERMS_INVALID");
+
   if (rates.length === 0) {
     throw invalid("the programme rewards nothing", "Give a rate for at least one activity.");
   }
   if (attestors.length === 0) {
     throw invalid("the programme has no attestor", "Name a participant that checks the claims.");
   }
+
   if (rates.some(({ amount }) => amount === 0 || amount > cap)) {
     throw invalid(
       "a rate is zero or above the cap",
@@ -51,12 +53,16 @@ function checkTerms({ rates, cap, budget, attestors, regions }: FieldsOf<"reward
     );
   }
   if (cap > budget) throw invalid("the cap is above the budget", "Lower the cap, or raise the budget.");
-  if (rates.some((it) => it.activity === "production") !== regions.length > 0) {
+
+  const rewardsProduction = rates.some((it) => it.activity === "production");
+  const hasRegions = regions.length > 0;
+  if (rewardsProduction !== hasRegions) {
     throw invalid(
       "a rate for local production and regions must be given together",
       "Name the regions that count as local, such as DE-BY, or leave out both.",
     );
   }
+
   // Unlike a search, a programme does not expand EU to its member states.
   const unmatched = regions.find((it) => !REGION_CODE.test(it) || it === "EU");
   if (unmatched !== undefined) {
@@ -278,19 +284,15 @@ export const claimRewards = task({
         suggest("finance.reward.list", undefined, { status: "OPEN" }),
       );
       await requireIndependentOfAttestors(client, reward);
+
       const lines: SummaryLine[] = [];
       for (const work of works) {
-        lines.push(
-          await moneyLine(
-            client,
-            await describeWork(client, work),
-            rateOf(reward, work.kind),
-            reward.currency,
-          ),
-        );
+        const label = await describeWork(client, work);
+        lines.push(await moneyLine(client, label, rateOf(reward, work.kind), reward.currency));
       }
       const notes = ["You are paid when an attestor approves the claim. A rejection is final."];
       await client.confirm({ title: `Claim from ${JSON.stringify(reward.name)}`, lines, notes });
+
       return await Promise.all(
         works.map(async (work) =>
           op("reward.claim", { reward: input.reward, work, service: await serviceFor(client, reward, work) }),

@@ -145,19 +145,31 @@ async function prepareOrder(
   const goods = source.own === undefined ? await designGoods(client, source.version) : source.own;
   const price = await chooseQuote(client, input, goods);
   const { currency, material, colour, unitPrice, lines } = price;
+
   await requireFunds(client, price.dueNow, currency);
   // The address is also encrypted to the company, whose key a member of its staff cannot register.
   if (client.options.for !== undefined) await requireMessageKey(client, client.options.for);
   if (source.own !== undefined) await checkStorable(client, source.own.file);
   await confirmPurchase(client, input, goods, price, source.own ? describeOwnGoods(source.own) : []);
+
   await ensureMessageKey(client, run);
   // Without it, the order would be paid for and have no address.
   if ((await managedAccountOf(client)) === undefined) await requireKeyring(client);
+
   const { version } =
     source.own === undefined ? source : await registerPart(client, run, { file: source.own.file, currency });
   return op("order.buy", {
-    ...{ card: price.cardId, revision: price.card.revision, version, quantity, material, colour, country },
-    ...{ unitPrice, shipping: lines.shipping, tax: lines.tax, addressDigest: digest },
+    card: price.cardId,
+    revision: price.card.revision,
+    version,
+    quantity,
+    material,
+    colour,
+    country,
+    unitPrice,
+    shipping: lines.shipping,
+    tax: lines.tax,
+    addressDigest: digest,
     maxDuesPerUnit: goods.part.royalty?.amount ?? Amount.of(0),
   });
 }

@@ -73,7 +73,10 @@ async function estimate(
   const { materials } = await client.require(designVersions, record.terms.version);
   const range = materials.find((it) => it.class === lot.class && it.unit === lot.unit);
   const size = lot.unit === "mg" ? (await readOrderedPart(client, id, record)).size : undefined;
-  const each = range ? (range.min + range.max) / 2 : size ? size.volume * ESTIMATED_MG_PER_MM3 : 1;
+
+  let each = 1;
+  if (range) each = (range.min + range.max) / 2;
+  else if (size) each = size.volume * ESTIMATED_MG_PER_MM3;
   return Quantity.of(Math.max(1, Math.min(Math.ceil(each * count), lot.left - lot.reserved)));
 }
 

@@ -94,6 +94,7 @@ export const markPurchaseMade = task({
       const record = await requirePurchase(client, id);
       await licenseOrder(client, run, id);
       const order = await client.require(orders, id);
+
       const reason = await whyJobIsRequired(client, order);
       if (reason !== undefined) {
         throw new InputError(
@@ -108,16 +109,19 @@ export const markPurchaseMade = task({
           fix: suggest("production.job.finish", idToText("ordr", id)),
         });
       }
+
       const { maker, version } = order.terms;
       const isUsed = usedSerialCheck(client, maker, version);
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
       const { consumed, text } = await declaredMaterial(client, { id, record }, material, count);
       const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeWarnings);
+
       await client.confirm({
         title: `Mark ${await describeGoods(client, { version, quantity: count })} as made`,
         lines: [{ label: "Material", value: text }],
         notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
       });
+
       return op("job.declare", {
         output: { kind: "units", order: id, serials },
         consumed,

@@ -196,10 +196,12 @@ export async function draftRateCard(
       "Publish a new card for another currency.",
     );
   }
+
   const { country = current?.location.country, town = current?.location.town } = input;
   const isUnmoved = current?.location.country === country && current?.location.town === town;
   const location = current !== undefined && isUnmoved ? current.location : await locate(country, town);
   const base = current ?? (await defaultRateCard(client, await client.currency(input.currency), location));
+
   const { leadTime = base.leadTime, taxBps = base.taxBps, compensation = compensationOf(base.terms) } = input;
   const min = await client.parameter("arbiterFeeMin");
   const arbiterFee = input.deposit ?? Amount.of(Math.max(base.terms.arbiterFee, min));
@@ -210,9 +212,12 @@ export async function draftRateCard(
       `Use at most ${formatShare(TAX_BPS_MAX)}.`,
     );
   }
+
   return {
     ...base,
-    ...{ location, leadTime, taxBps },
+    location,
+    leadTime,
+    taxBps,
     process: input.process ?? base.process,
     materials: input.materials ?? base.materials,
     buildVolume: input.buildVolume ?? base.buildVolume,

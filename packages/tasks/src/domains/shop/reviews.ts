@@ -206,12 +206,18 @@ export const createReview = task({
 async function ownText(client: TaskClient, order: Id<"ordr">): Promise<Id<"file"> | undefined> {
   const number = await getIfReadable(client, orderReviews, order);
   if (number === undefined) return undefined;
+
   const { buyer, maker } = (await client.require(orders, order)).terms;
   const me = await client.me();
   const review = await client.get(reviews, { maker, number });
-  const file = (equalBytes(me, buyer) ? review?.text : equalBytes(me, maker) ? review?.reply : undefined)
-    ?.file;
-  return file && (await client.require(files, file)).status === "LIVE" ? file : undefined;
+
+  let file: Id<"file"> | undefined;
+  if (equalBytes(me, buyer)) file = review?.text?.file;
+  else if (equalBytes(me, maker)) file = review?.reply?.file;
+  if (file === undefined) return undefined;
+
+  const { status } = await client.require(files, file);
+  return status === "LIVE" ? file : undefined;
 }
 
 export const replyToReview = task({

@@ -72,9 +72,15 @@ export async function arbiterFor(client: TaskClient, parties: Parties): Promise<
 /** A-2: names the parties that the ledger would refuse. */
 async function checkParties(client: TaskClient, parties: Parties): Promise<void> {
   const now = client.now();
+  await requirePartyRoles(client, parties, now);
+  await requireIndependentParties(client, parties, now);
+}
+
+async function requirePartyRoles(client: TaskClient, parties: Parties, now: Nanos): Promise<void> {
   for (const role of ["maker", "carrier"] as const) {
     const id = parties[role];
     if (id === undefined || hasRole(await client.require(participants, id), role, now)) continue;
+
     const message = `${await participantName(client, id)} does not have the role ${role}`;
     throw new InputError(
       message,
@@ -82,15 +88,22 @@ async function checkParties(client: TaskClient, parties: Parties): Promise<void>
       "ROLE_MISSING",
     );
   }
+}
+
+async function requireIndependentParties(client: TaskClient, parties: Parties, now: Nanos): Promise<void> {
   const named = ORDER_PARTIES.flatMap((label) => (parties[label] ? [{ id: parties[label], label }] : []));
   const pairs = named.flatMap((a, at) => named.slice(at + 1).map((b) => [a, b] as const));
   const linked = await withProvenState(
     client,
     (state) =>
-      pairs.find(([a, b]) => !(b.label === "arbiter" ? isImpartial : isIndependent)(state, b.id, a.id, now)),
+      pairs.find(([a, b]) => {
+        const isUnrelated = b.label === "arbiter" ? isImpartial : isIndependent;
+        return !isUnrelated(state, b.id, a.id, now);
+      }),
     AS_FAR_AS_READABLE,
   );
   if (linked === undefined) return;
+
   const [first, second] = await Promise.all(
     linked.map(async (it) => `the ${it.label} (${await participantName(client, it.id)})`),
   );

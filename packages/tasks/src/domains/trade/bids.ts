@@ -23,6 +23,7 @@ import {
   certificateStatus,
   certificates,
   kits,
+  type Machine,
   orderTotal,
   programmes,
   type Quote,
@@ -190,11 +191,13 @@ async function checkQuote(
 ) {
   const { bidding, maxUnitPrice, decidedBy, dueAt, agreement } = rfq;
   const money = (amount: number) => client.money(amount, agreement.currency);
+
   if (earlier !== undefined && bidding.kind === "sealed") {
     throw new InputError("you have already placed a sealed bid, and it cannot be changed", "", "DUPLICATE", {
       fix: revealWhenClosed(id),
     });
   }
+
   if (quote.unitPrice > maxUnitPrice) {
     throw new InputError(
       "the price is above the buyer's maximum",
@@ -209,6 +212,7 @@ async function checkQuote(
       "QUOTE_OUT_OF_BOUNDS",
     );
   }
+
   if (earlier?.quote === undefined || bidding.kind === "sealed") return;
   const highest = earlier.quote.unitPrice - Math.max(1, bidding.tick);
   if (quote.unitPrice > highest) {
@@ -233,8 +237,10 @@ async function confirmBid(
   const { fee = Amount.of(0), feeSeq } = kit === undefined ? {} : await client.require(kits, kit);
   const dues = { priceSeq, table, fundBps, kit, fee, feeSeq };
   const terms = { ...agreement, ...dues, buyer, maker: await client.me(), unitPrice, dueAt, acceptBy: dueAt };
+
   await checkPrice(client, terms);
   if (isFirst) await requireFunds(client, bond, currency);
+
   await client.confirmNow({
     terms: termsDigest(buyer, agreement, rfq.dueAt, dues),
     title: `Bid ${await client.money(unitPrice, currency)} each for ${await describeGoods(client, terms)}`,
@@ -255,6 +261,7 @@ async function confirmBid(
       ...(bid.licence === undefined ? await licenceNotes(client, terms.version) : []),
     ],
   });
+
   return royaltiesAndKitFee(dues);
 }
 
@@ -273,18 +280,20 @@ async function qualify(
     ...(regions.length > 0 ? [`region ${regions.join(" or ")}`] : []),
   ];
   if (needs.length + eligibility.standards.length === 0) return { machine: chosen, qualifications: [] };
-  const fitting = (await ownFabricators(client)).filter(
-    ({ id, record }) =>
-      (chosen === undefined || equalBytes(id, chosen)) &&
-      tags.every((it) => record.tags.includes(it)) &&
-      (model === undefined || record.model === model) &&
-      (regions.length === 0 || regions.includes(record.region)),
-  );
-  for (const machine of [...fitting.map((it) => it.id), ...(needs.length === 0 ? [undefined] : [])]) {
+
+  const fitting = (await ownFabricators(client)).filter(({ id, record }) => {
+    const isChosen = chosen === undefined || equalBytes(id, chosen);
+    return isChosen && meetsCriteria(record, eligibility);
+  });
+  const candidates: (Id<"mach"> | undefined)[] = fitting.map((it) => it.id);
+  // A programme can meet a standard without any machine.
+  if (needs.length === 0) candidates.push(undefined);
+  for (const machine of candidates) {
     const found = await Promise.all(eligibility.standards.map((it) => qualificationFor(client, it, machine)));
     const qualifications = found.filter((it) => it !== undefined);
     if (qualifications.length === found.length) return { machine, qualifications };
   }
+
   for (const id of eligibility.standards) {
     needs.push(`certification to ${(await client.require(standards, id)).code}`);
   }
@@ -292,6 +301,14 @@ async function qualify(
     `${chosen === undefined ? "none of your machines meets" : "that machine does not meet"} the RFQ's criteria`,
     `It needs: ${needs.join(", ")}.`,
     "NOT_ELIGIBLE",
+  );
+}
+
+function meetsCriteria(machine: Machine, { tags, model, regions }: Rfq["eligibility"]): boolean {
+  return (
+    tags.every((it) => machine.tags.includes(it)) &&
+    (model === undefined || machine.model === model) &&
+    (regions.length === 0 || regions.includes(machine.region))
   );
 }
 
@@ -308,6 +325,7 @@ async function qualificationFor(
     (it) => it.status === "ACTIVE" && equalBytes(it.producer, me) && equalBytes(it.standard, standard),
   );
   if (programme !== undefined) return { kind: "programme", id: programme.id };
+
   if (machine === undefined) return undefined;
   const issued = await findRelated(
     client,
@@ -319,6 +337,7 @@ async function qualificationFor(
       it.subject.kind === "machine" &&
       equalBytes(it.subject.id, machine),
   );
+
   const now = client.now();
   const valid = await withProvenState(client, (state) =>
     issued.find(({ id }) => certificateStatus(state, id, now) === "VALID"),
@@ -387,6 +406,7 @@ async function reveal(
       "NOT_FOUND",
     );
   }
+
   const secret = await keptSecret(client, secretName(bid.record.commitment));
   const sealed = secret && decode(sealedBidSchema(), secret);
   if (sealed === undefined || isRejection(sealed)) {
@@ -396,6 +416,7 @@ async function reveal(
       "NOT_FOUND",
     );
   }
+
   const receipt = await run.submit("reveal", async () => {
     requireRfqStatus(id, await afterBidding(client, id, shouldWait), "REVEALING");
     if (bid.record.status !== "SEALED") {
@@ -403,6 +424,7 @@ async function reveal(
     }
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
+
   const { status } = await client.require(bids, bid.id);
   const [order] = status === "AWARDED" ? receipt.eventsOf("order.placed").map((it) => it.order) : [];
   return { bid: bid.id, unitPrice: sealed.unitPrice, status, order };

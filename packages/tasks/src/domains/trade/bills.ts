@@ -148,6 +148,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const isOpen = until !== undefined && !hasDefaulted(order);
     return { quantity, maker, unitPrice, currency, status, isOpen, paidUnits };
   }
+
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
   const { agreement, status, maxUnitPrice: unitPrice } = rfq;
@@ -222,12 +223,14 @@ export async function checkSubOrder(
   }: Pick<BillPart, "version" | "quantity"> & { readonly parent?: Id<"ordr"> | undefined },
 ): Promise<void> {
   if (parent === undefined) return;
+
   const record = await requireOrderFor(client, parent, "make", "ship");
   const installed = await installedLinesOf(client, record);
   const accepted = await addRevisions(client, installed, () => [{ version }], record.placedAt);
   const lines = accepted.filter(suppliedBy([{ version }]));
   // The messages below do not describe lines that leave the maker a choice.
   if (lines.some((it) => versionsOfLine(it).length > 1 || minimumOf(it, 1) < it.max)) return;
+
   const parts = await readOrderParts(client, { id: parent, record });
   const part = parts.find((it) => equalBytes(it.version, version));
   const name = shortId("ordr", parent);
@@ -240,6 +243,7 @@ export async function checkSubOrder(
       "NOT_IN_BILL",
     );
   }
+
   const open = part.subOrders.reduce((sum, { details }) => sum + (details?.isOpen ? details.quantity : 0), 0);
   if (open + quantity > part.needed) {
     throw new InputError(
@@ -267,22 +271,26 @@ async function availableParts(
   const me = await client.me();
   const isInBill = acceptedBy(lines);
   const fits = (it: Unit) => isUsablePart(it, me) && isInBill(it);
+
   if (parts !== undefined) {
     const given: Found<"unit", Unit>[] = [];
     for (const id of parts) given.push({ id, record: await client.require(units, id) });
     return given.filter((it) => fits(it.record));
   }
+
   const bought = ((await client.get(subOrders, order)) ?? []).flatMap((it) => it.order ?? []);
   const isBought = ({ record }: Found<"unit", Unit>) =>
     bought.some((it) => record.order !== undefined && equalBytes(it, record.order));
+
   const usable: Found<"unit", Unit>[] = [];
-  for (const it of await findMine(client, units, fits)) {
-    const { maker, job, batch } = it.record;
+  for (const unit of await findMine(client, units, fits)) {
+    const { maker, job, batch } = unit.record;
     // DV-3: the order cannot use its maker's own goods that have a deviation.
     const deviation =
       equalBytes(maker, me) && (await getIfReadable(client, deviations, outputKeyOf(job, batch)));
-    if (!deviation) usable.push(it);
+    if (!deviation) usable.push(unit);
   }
+
   return usable.toSorted((a, b) => Number(isBought(b)) - Number(isBought(a)));
 }
 
@@ -303,20 +311,25 @@ function planInstalls(
 ) {
   const supplyOf = (version: Id<"vers">, id?: Id<"unit">) => ({ id, version, quantity: 1 });
   const stock = new Set(available.map((it) => supplyOf(it.record.version, it.id)));
+
   const installs: FieldsOf<"unit.install">[] = [];
   const lacking: PartCount[] = [];
+
   for (const { id: into, record, parts } of assemblies) {
     const match = matchBill(
       lines,
       [...parts.map((it) => supplyOf(it.version)), ...stock],
       [(it) => minimumOf(it, 1)],
     );
+
     const slots = new Set(record.parts.map((it) => it.slot));
     for (const { supply, taken } of match.supplies) {
       if (supply.id === undefined || taken === 0) continue;
       stock.delete(supply);
-      installs.push({ unit: supply.id, into, slot: takeSlot(slots, lines.findIndex(suppliedBy([supply]))) });
+      const slot = takeSlot(slots, lines.findIndex(suppliedBy([supply])));
+      installs.push({ unit: supply.id, into, slot });
     }
+
     lacking.push(...match.lines.flatMap((it) => stillNeeded(it.line, it.filled)));
   }
   return { installs, lacking: totalsByVersion(lacking) };
@@ -347,6 +360,7 @@ export const assembleOrder = task({
   },
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
+
     const order = await requireOrderFor(client, input.order, "make", "ship");
     const listed = await installedLinesOf(client, order);
     if (listed.length === 0) {
@@ -357,25 +371,23 @@ export const assembleOrder = task({
         { fix: suggest("unit.install") },
       );
     }
+
     const assemblies = await readAssemblies(client, order.units);
     const allParts = async () => [
       ...assemblies.flatMap((it) => it.parts),
       ...(await findMine(client, units, isUsablePart)).map((it) => it.record),
     ];
     const lines = await addRevisions(client, listed, allParts, order.placedAt);
+
     const available = await availableParts(client, input.order, input.parts, lines);
     const { installs, lacking } = planInstalls(lines, assemblies, available);
     const missing: BillPart[] = [];
     for (const it of lacking) missing.push({ ...it, title: await versionTitle(client, it.version) });
+
     // A step is named after its parts, because a resumed run has other parts left.
     for (const batch of batchesOf(installs)) {
-      await run.submit(`install ${batch.map((it) => bytesToHex(it.unit))}`, () =>
-        Promise.all(
-          batch.map(async (it) =>
-            op("unit.install", { ...it, acknowledged: await marksOfUnit(client, it.unit) }),
-          ),
-        ),
-      );
+      const step = `install ${batch.map((it) => bytesToHex(it.unit))}`;
+      await run.submit(step, () => Promise.all(batch.map((it) => installOperation(client, it))));
     }
     return { installed: installs.length, missing };
   },
@@ -400,6 +412,10 @@ export const assembleOrder = task({
     ),
   }),
 });
+
+async function installOperation(client: TaskClient, install: FieldsOf<"unit.install">) {
+  return op("unit.install", { ...install, acknowledged: await marksOfUnit(client, install.unit) });
+}
 
 /** BM-2: throws unless every unit of the order has the parts of its bill. */
 export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order: Order): Promise<void> {

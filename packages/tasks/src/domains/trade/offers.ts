@@ -89,6 +89,7 @@ export const createOffer = task({
       const maker = await client.me();
       const dues = await currentDues(client, { version, currency, kit });
       await checkPrice(client, { ...dues, unitPrice, currency });
+
       const deal = { version, currency, unitPrice, quantity: 1, maker };
       const agreement = await completeTerms(
         client,
@@ -96,6 +97,7 @@ export const createOffer = task({
         chosenTerms(input),
       );
       const { model: machineModel, region } = await advertisedMachine(client, input.machine, kit);
+
       const until = client.after(input.expires);
       const dueAt = client.after(leadTime);
       const sample = {
@@ -109,6 +111,10 @@ export const createOffer = task({
       };
       const maxOrders = Math.min(quantity, input.maxOrders ?? quantity);
       const bonds = firm ? agreement.bond * maxOrders : 0;
+
+      const acceptance = firm
+        ? "Each order is accepted automatically. Other businesses can work out how many units are left."
+        : "You can accept or reject each order.";
       await client.confirm({
         terms: termsDigest(version, royaltiesAndKitFee(dues)),
         title: `Offer up to ${quantity} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
@@ -118,7 +124,7 @@ export const createOffer = task({
           ...(bonds > 0 ? [await moneyLine(client, "Your bonds, held now", bonds, currency)] : []),
         ],
         notes: [
-          `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically. Other businesses can work out how many units are left." : "You can accept or reject each order."}`,
+          `You deliver within ${durationToText(leadTime)}. ${acceptance}`,
           ...(bonds > 0
             ? [`The offer closes after order number ${maxOrders}. Unused bonds return when it ends.`]
             : []),
@@ -128,6 +134,7 @@ export const createOffer = task({
           ...(await describeTerms(client, agreement)),
         ],
       });
+
       return op("offer.publish", {
         agreement,
         kit,
@@ -178,6 +185,7 @@ async function advertisedMachine(
   kit: Id<"kit"> | undefined,
 ): Promise<Machine> {
   if (machine !== undefined) return await client.require(machines, machine);
+
   const model = kit && (await client.require(kits, kit)).machineModel;
   const own = (await ownFabricators(client)).map((it) => it.record);
   const fitting = own.filter((it) => model === undefined || it.model === model);
@@ -190,6 +198,7 @@ async function advertisedMachine(
       { fix: suggest("production.machine.create") },
     );
   }
+
   if (fitting.every((it) => it.model === first.model && it.region === first.region)) return first;
   const choices = fitting.map((it) => `  ${it.serial}  ${it.model}  ${it.region}`).join("\n");
   throw new InputError(

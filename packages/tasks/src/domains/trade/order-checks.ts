@@ -115,6 +115,7 @@ export async function requireOrderFor(
 ): Promise<Order> {
   const order = await client.require(orders, id);
   if (await canAct(client, order, ...actions)) return order;
+
   const [action] = actions;
   if (action === "rule" && order.status === "DISPUTED") {
     throw new InputError(
@@ -123,17 +124,22 @@ export async function requireOrderFor(
       "NOT_YOURS",
     );
   }
+
   // A financier is not known as one before the order can be disputed.
-  if (partyIn(order, await client.me()) !== undefined || !rolesFor(action).includes("financier")) {
+  const isParty = partyIn(order, await client.me()) !== undefined;
+  if (isParty || !rolesFor(action).includes("financier")) {
     await requireOwnOrder(client, id, rolesFor(action));
   }
+
   const note = statusNote(order);
-  const message = `order ${shortId("ordr", id)} is ${order.status}${note === undefined ? "" : ` (${note})`}, so you cannot ${ACTION_TEXTS[action]}`;
+  const status = note === undefined ? order.status : `${order.status} (${note})`;
+  const message = `order ${shortId("ordr", id)} is ${status}, so you cannot ${ACTION_TEXTS[action]}`;
   if (action === "withdraw" && (await canAct(client, order, "cancel"))) {
     throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {
       fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }),
     });
   }
+
   const own = actionsOf(await readSteps(client, order), await client.me());
   const step = await suggestedStep(client, order);
   throw new InputError(message, own === "" ? "" : `You can ${own}.`, "WRONG_STATUS", {

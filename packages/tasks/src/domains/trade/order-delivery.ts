@@ -1,6 +1,6 @@
 /** A-5, A-6: shipping, delivery and receipt. */
 
-import { InputError, op, type Suggestion, TransactionError } from "@touchmark/client";
+import { InputError, op, type SealChip, type Suggestion, TransactionError } from "@touchmark/client";
 import { formatMoney, settlementText } from "@touchmark/client/text";
 import { bytesToHex, Duration, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
@@ -274,6 +274,7 @@ export async function confirmationOf(
     if (marks !== undefined) acknowledged.push({ unit, marks });
   }
   if (acknowledged.length === 0) return op("order.confirm", { order: id });
+
   await client.confirm({
     title: "Pay despite the warnings",
     lines: [],
@@ -311,31 +312,19 @@ export const receiveOrder = task({
     if (isResumed && (status === "SETTLED" || status === "DISPUTED")) {
       return { isConfirmed: status === "SETTLED" };
     }
+
     const order = await requireOrderFor(client, id, "receive", "confirm");
     const arriving = await arrivingUnits(client, id, order);
     if (isCustodyOnly || status === "DISPUTED") {
-      for (const it of warningsOfProcess(await readOrderProcess(client, order))) client.warn(it);
-      if (status === "DISPUTED") {
-        await client.confirm({
-          title: `Accept the units of the disputed order for ${await describeGoods(client, order.terms)}`,
-          lines: [],
-          notes: ["If no arbiter rules, you pay for the units that you have accepted and kept."],
-        });
-      }
+      await confirmCustody(client, order, status === "DISPUTED");
       await acceptCustody(run, arriving);
       return { isConfirmed: false };
     }
+
     const held = [...order.received, ...arriving];
     const chips = await client.chips();
-    for (const seal of await sealsOnUnits(client, held)) {
-      if (seal.record.profile !== "attested") {
-        chipOf(seal, chips);
-      } else {
-        client.warn(
-          `The NFC tag of ${seal.serial} is not checked here. Tap it before you release the payment.`,
-        );
-      }
-    }
+    await requireChips(client, held, chips);
+
     const retry = suggest("order.receive", idToText("ordr", id));
     const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
     await confirmRelease(
@@ -343,6 +332,7 @@ export const receiveOrder = task({
       afterReceipt(order, arriving, client.now()),
       'To examine the units before you pay, do not confirm, and receive them with the option "custody only".',
     );
+
     // A bad seal must stop the task before the buyer accepts its unit.
     const prove = (purpose: ProofPurpose) =>
       scanSeals(client, run, { units: held, chips, purpose })
@@ -353,12 +343,42 @@ export const receiveOrder = task({
     await acceptCustody(run, arriving);
     if (order.terms.requiresSeal) await prove({ kind: "receive", order: id });
     await run.submit("confirm", () => confirmation);
+
     return { isConfirmed: true };
   },
   report: async ({ client, input: { order: id }, result }) =>
     orderReport(client, id, `Received the units. ${await paymentText(client, id, result.isConfirmed)}`),
   output: (out) => orderOutput(out),
 });
+
+/** Shows the order's process warnings. Only a disputed order needs a confirmation. */
+async function confirmCustody(client: TaskClient, order: Order, isDisputed: boolean): Promise<void> {
+  for (const warning of warningsOfProcess(await readOrderProcess(client, order))) client.warn(warning);
+  if (!isDisputed) return;
+
+  await client.confirm({
+    title: `Accept the units of the disputed order for ${await describeGoods(client, order.terms)}`,
+    lines: [],
+    notes: ["If no arbiter rules, you pay for the units that you have accepted and kept."],
+  });
+}
+
+/** Throws if the chip of a seal is missing. An NFC tag only causes a warning. */
+async function requireChips(
+  client: TaskClient,
+  held: readonly Id<"unit">[],
+  chips: readonly SealChip[],
+): Promise<void> {
+  for (const seal of await sealsOnUnits(client, held)) {
+    if (seal.record.profile !== "attested") {
+      chipOf(seal, chips);
+    } else {
+      client.warn(
+        `The NFC tag of ${seal.serial} is not checked here. Tap it before you release the payment.`,
+      );
+    }
+  }
+}
 
 /** SE-3: the ledger's refusal names only the role that the buyer lacks. */
 function adviseCertifier(client: TaskClient, held: readonly Id<"unit">[]) {
@@ -456,6 +476,7 @@ export async function confirmRelease(
   const settlement = settlementOf(order, pendingOutcome(order), client.now());
   const isFinal = paysMakerInFull(settlement);
   if (order.purchase !== undefined && isFinal) return await confirmReceipt(client, terms, warnings);
+
   const { lines } = await describeSettlement(client, order, settlement.ruling);
   const currency = await client.currency(terms.currency);
   await client.confirmNow({

@@ -103,20 +103,25 @@ async function submitStatement(
       `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
     );
   }
+
   // I-5: a suspended party cannot send a note, but storing its evidence records the digests too.
   if (buildFirst === undefined && (await isSuspended(client))) {
     return await storeEvidence(client, run, order, all);
   }
+
   await run.submitOnly(
-    async () => [
-      buildFirst === undefined
-        ? op("order.note", { order, digest: first.digest })
-        : await buildFirst(first.digest),
+    async () => {
+      const opening =
+        buildFirst === undefined
+          ? op("order.note", { order, digest: first.digest })
+          : await buildFirst(first.digest);
       // I-5: a refused note would also undo the dispute. The statement lists these digests too.
-      ...((await isSuspended(client)) ? [] : others).map(({ digest }) => op("order.note", { order, digest })),
-    ],
+      if (await isSuspended(client)) return [opening];
+      return [opening, ...others.map(({ digest }) => op("order.note", { order, digest }))];
+    },
     { isLast: false },
   );
+
   const record = await client.require(orders, order);
   const party = partyIn(record, await client.me());
   if ((party === "buyer" || party === "maker") && (await isSuspended(client))) {
@@ -154,6 +159,7 @@ async function disputeSummary(client: TaskClient, order: Order): Promise<Summary
   const money = (amount: number) => formatMoney(amount, currency);
   const outcomeText = (ruling: Ruling) =>
     settlementText(order, settlementOf(order, ruling, client.now()), money);
+
   const party = partyIn(order, await client.me());
   const payer = party === undefined ? "the maker or the buyer" : "you";
   const term = durationInWords(await client.parameter("rulingTerm"));
@@ -165,6 +171,7 @@ async function disputeSummary(client: TaskClient, order: Order): Promise<Summary
     label: "Compensation that the ruling may take from your bond",
     value: money(compensationOf(terms)),
   };
+
   return {
     title: `Dispute the order for ${await describeGoods(client, terms)}`,
     lines: party === "maker" ? [fee, bond] : [fee],
@@ -312,6 +319,7 @@ export const ruleOnOrder = task({
         );
       }
       const order = await requireOrderFor(client, id, "rule");
+
       const voidUnits = winner === "buyer" ? order.units : [];
       const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
       // A buyer that wins must not lose the compensation that it would have received without the dispute.
@@ -322,6 +330,7 @@ export const ruleOnOrder = task({
         bondBps,
         ...(inspectionBps && { inspectionBps }),
       });
+
       const ruled = { ...order, ruling: { by: await client.me(), at: client.now(), ruling } };
       const { lines, notes = [] } = await describeSettlement(client, ruled, ruling);
       const delay = durationInWords(await client.parameter("settlementDelay"));
@@ -333,6 +342,7 @@ export const ruleOnOrder = task({
           `A ruling cannot be changed. It takes effect in ${delay} without further steps. Either side can apply it sooner.`,
         ],
       });
+
       return op("order.rule", { order: id, ruling, digest });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Recorded the ruling."),
@@ -519,6 +529,7 @@ export const approveOrderChange = task({
   execute: (client, { order: id, what }, run) =>
     run.submitOnly(async () => {
       const order = await requireOrderFor(client, id, ...PROPOSALS);
+
       const isTheirs = order.proposal !== undefined && !equalBytes(order.proposal.by, await client.me());
       const proposed = isTheirs && what !== "ruling" ? await client.get(orderProposals, id) : undefined;
       const ruling = what === "proposal" ? undefined : order.ruling?.ruling;
@@ -530,6 +541,7 @@ export const approveOrderChange = task({
           { fix: suggestShowOrder(id) },
         );
       }
+
       const proposal = ruling === undefined ? proposed : ({ kind: "settle", ruling } as const);
       if (proposal === undefined) {
         throw new InputError(
@@ -539,6 +551,7 @@ export const approveOrderChange = task({
           { fix: suggestShowOrder(id) },
         );
       }
+
       const summary = await proposalSummary(client, "Agree", order, proposal);
       await client.confirm({ ...summary, terms: termsDigest(id, proposal) });
       return op("order.approve", { order: id, proposal });

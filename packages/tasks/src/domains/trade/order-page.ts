@@ -109,6 +109,7 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
   const { terms } = order;
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
   const upcoming = await readNextSteps(client, id, order);
+
   const [units, amounts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
     unitsOf(client, order),
     withProvenState(client, (state) => amountsOf(state, order, outcome, upcoming)),
@@ -123,6 +124,7 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     documentsOf(client, id, order),
     readOrderParts(client, { id, record: order }),
   ]);
+
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {

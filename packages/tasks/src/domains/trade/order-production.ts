@@ -102,6 +102,7 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
     kept.filter(({ seals, forCertifier }) =>
       seals.some((seal) => fits(seal.record.status) && !forCertifier.includes(seal)),
     );
+
   const steps = [
     { kind: "replace", by: maker, units: units.filter(isRejected) },
     { kind: "assemble", by: maker, units: incomplete },
@@ -128,6 +129,7 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
     // No certifier is a party to the order, so the maker must find one.
     { kind: "askCertifier", by: maker, units: kept.filter((it) => it.forCertifier.length > 0) },
   ] as const;
+
   return steps.filter((it) => it.units.length > 0);
 }
 

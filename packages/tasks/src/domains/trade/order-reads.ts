@@ -95,6 +95,7 @@ async function moneySections(
   const notes = [describeDueDate(terms), ...termNotes];
   const agreedOnly = { title: "Terms", lines: [agreed], notes };
   const paid = await paidOutLines(client, payouts, terms.currency);
+
   if (outcome !== undefined) {
     return [{ title: `Ended ${formatDeadline(outcome.at)}`, lines: paid, notes: payoutNotes }, agreedOnly];
   }
@@ -102,6 +103,7 @@ async function moneySections(
   if (expected === undefined || order.dispute !== undefined) {
     return [{ ...agreedOnly, lines: [agreed, ...(await payoutLines(client, payouts, terms.currency))] }];
   }
+
   const pendingNotes = [
     payouts.some((it) => it.purpose === "early refund") &&
       "The early refund is for the units that were not made. It has already been paid.",

@@ -47,6 +47,7 @@ export async function checkArbiterFee(client: TaskClient, fee: Amount, currency:
 /** Throws if a term is outside the limits of the network. */
 export async function checkLimits(client: TaskClient, terms: OrderTerms) {
   const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
+
   if (typeof paymentPeriod === "bigint") {
     const max = await client.parameter("paymentPeriodMax");
     if (paymentPeriod === 0n || paymentPeriod > max) {
@@ -56,6 +57,7 @@ export async function checkLimits(client: TaskClient, terms: OrderTerms) {
       );
     }
   }
+
   if (window !== undefined) {
     const min = await client.parameter("windowMin");
     const max = await client.parameter("windowMax");
@@ -67,6 +69,7 @@ export async function checkLimits(client: TaskClient, terms: OrderTerms) {
       );
     }
   }
+
   const penalty = Math.max(lateBpsPerDay ?? 0, lateCapBps ?? 0);
   const maxBps = penalty === 0 ? BPS : await client.parameter("lateBpsMax");
   if (penalty > maxBps) {
@@ -116,11 +119,13 @@ export async function completeTerms(
   const { version, currency } = deal;
   await checkLimits(client, chosen);
   const terms = await withDefaults(client, chosen, offered);
+
   const price = deal.unitPrice * deal.quantity;
   if (!Amount.is(price)) {
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
   }
   const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));
+
   const chosenBond = chosen.bond === undefined ? undefined : amountOf(chosen.bond);
   // The bond must cover the arbiter's fee, so a small chosen bond lowers the default fee.
   const usualFee = Math.min(
@@ -132,6 +137,7 @@ export async function completeTerms(
       ? Amount.of(Math.max(usualFee, await client.parameter("arbiterFeeMin")))
       : amountOf(chosen.arbiterFee);
   await checkArbiterFee(client, arbiterFee, currency);
+
   const compensation = offered === undefined ? amountOf(DEFAULT_COMPENSATION) : compensationOf(offered);
   const bond = chosenBond ?? Amount.of(compensation + arbiterFee);
   if (bond < arbiterFee) {
@@ -141,12 +147,13 @@ export async function completeTerms(
       "BOND_TOO_LOW",
     );
   }
-  if (
-    terms.inspector === undefined &&
-    (terms.requiresInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
-  ) {
+
+  const needsInspector =
+    terms.requiresInspection || terms.inspectionFee > 0 || terms.activation === "inspector";
+  if (needsInspector && terms.inspector === undefined) {
     throw new InputError("these terms need an inspector", "Name the inspector.", "TERMS_INCOMPLETE");
   }
+
   return {
     ...terms,
     arbiter: await arbiterFor(client, { ...terms, ...deal }),

@@ -204,6 +204,7 @@ class TimelineReader {
     );
     const codes = new Map(named.map(([id, it]) => [bytesToKey(id), it.code]));
     const codeOf = (id: Id<"stnd">) => codes.get(bytesToKey(id)) ?? shortId("stnd", id);
+
     for (const { subject, standard, issuer, issuedAt, until, revokedBy, revokedAt } of found) {
       const goods = subject.kind === "lot" ? `the lot ${shortId("lot", subject.id)}` : `a ${subject.kind}`;
       const name = `${codeOf(standard)} certificate of ${goods}`;
@@ -213,6 +214,7 @@ class TimelineReader {
         this.add(until, [undefined, `The ${name} expired`]);
       }
     }
+
     const used = [...found.map((it) => it.accreditation), ...(await this.lostAccreditations(required))];
     const held = await this.records(accreditations, used, HISTORIES_MAX, "accreditations");
     const parties = [terms.maker, terms.inspector, terms.carrier, ...found.map((it) => it.issuer)];
@@ -221,6 +223,7 @@ class TimelineReader {
       HISTORIES_MAX,
       "companies",
     );
+
     await Promise.all([
       ...named.map(([id, it]) => this.addStanding("stnd", id, [it.body, it.code])),
       ...held.map(([id, it]) => this.addStanding("accr", id, [it.holder, codeOf(it.standard)])),

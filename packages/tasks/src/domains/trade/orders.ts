@@ -141,24 +141,30 @@ export function documentReaders(order: Order): readonly Id<"acct">[] {
 async function draftOrder(client: TaskClient, input: OrderInput) {
   const { version, maker, quantity, currency, parent } = input;
   await checkSubOrder(client, input);
+
   const { unitPrice, id, offer } = await priceOf(client, input);
   const kit = input.kit ?? offer?.kit;
   const dues = await currentDues(client, { version, currency, kit });
   await checkPrice(client, { ...dues, unitPrice, currency });
+
   const deal = { version, currency, unitPrice, quantity, buyer: await client.me(), maker };
   const contract = input.contract?.digest;
   const configDigest = input.configuration?.digest;
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, quantity, configDigest };
+
   const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
   if (isTaken && quantity > offer.quantity) {
     throw new InputError("the offer has too few units left", `Order at most ${offer.quantity}.`);
   }
+
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
   const halfway = client.after(Duration.of(client.timeUntil(dueIn) / 2n));
-  const acceptBy = isTaken ? (offer.until < halfway ? offer.until : halfway) : answerBy;
+  let acceptBy = answerBy;
+  if (isTaken) acceptBy = offer.until < halfway ? offer.until : halfway;
+
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
   const maxDuesPerUnit = royaltiesAndKitFee(dues);
   const operation =
@@ -414,18 +420,21 @@ export async function licenseOrder(
   const { policy } = await client.require(designVersions, version);
   const unplanned = await unplannedUnits(client, order);
   if (policy === "open" || order.quota > 0 || unplanned === 0) return order.licence;
+
   const take = async () => {
     const quota = unplanned * QUOTA_PER_ORDERED_UNIT;
     const fields = { version, order: id, quota, until: finalDeadline(terms) };
-    return (await run.submit("take licence", () => op("licence.take", fields))).event("licence.granted")
-      .licence;
+    const receipt = await run.submit("take licence", () => op("licence.take", fields));
+    return receipt.event("licence.granted").licence;
   };
+
   const own = chosen ?? (await usableLicence(client, id, terms, unplanned));
   const licence = own ?? (policy === "licensed" ? await take() : undefined);
   if (licence === undefined) {
     for (const note of await licenceNotes(client, version)) client.warn(note);
     return undefined;
   }
+
   await run.submit("use licence", () => op("order.useLicence", { order: id, licence }));
   return licence;
 }

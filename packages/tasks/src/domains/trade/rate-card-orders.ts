@@ -58,6 +58,7 @@ export async function confirmPurchaseAcceptance(
 ): Promise<void> {
   const { terms, purchase } = order;
   const { currency } = terms;
+
   const [{ size }, address, jobReason] = await Promise.all([
     readOrderedPart(client, id, order),
     readAddress(client, id).catch((error: unknown) =>
@@ -65,11 +66,13 @@ export async function confirmPurchaseAcceptance(
     ),
     whyJobIsRequired(client, order),
   ]);
+
   const { ordered, expected, warning } = await checkPurchasePrice(client, order, size);
   const warnings = [warning, address ? addressWarning(address) : ADDRESS_UNREADABLE].filter(
     (it) => it !== undefined,
   );
   for (const it of warnings) client.warn(it);
+
   const checkTerm = durationInWords(await client.parameter("fileCheckTerm"));
   await client.confirm({
     terms: termsDigest(id),

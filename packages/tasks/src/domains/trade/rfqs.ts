@@ -193,22 +193,16 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
     configuration,
     invited = [],
   } = input;
-  if (isSealed && input.tick !== undefined) {
-    throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
-  }
-  if (!isSealed && input.revealWithin !== undefined) {
-    throw new InputError(
-      "open bids are not revealed",
-      "Ask for sealed bids, or leave out the time to reveal them.",
-    );
-  }
+  requireConsistentBidding(input);
   await checkSubOrder(client, input);
+
   const buyer = await client.me();
   const deal = { version, currency, quantity, buyer, unitPrice: maxUnitPrice };
   const dues = await currentDues(client, { version, currency, kit: undefined });
   await checkPrice(client, { ...dues, ...deal });
   const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
   const agreement = { ...agreed, quantity, configDigest: configuration?.digest };
+
   const { closesIn, revealWithin } = await periodsOf(client, input);
   const dueAt = client.after(input.dueIn);
   const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };
@@ -217,6 +211,11 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
   const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic = (contract ?? configuration) !== undefined && invited.length === 0;
   await requireFunds(client, total, currency);
+
+  const choice =
+    input.chooseWithin === undefined
+      ? "The lowest price wins and becomes an order."
+      : `Once the prices are known, you have ${durationInWords(input.chooseWithin)} to choose.`;
   await client.confirm({
     title: `Request ${isSealed ? "sealed" : "open"} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
     lines: [
@@ -228,18 +227,31 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
       await moneyLine(client, "Total held now", total, currency),
     ],
     notes: [
-      `Bidding closes in ${durationInWords(closesIn)}. ${input.chooseWithin === undefined ? "The lowest price wins and becomes an order." : `Once the prices are known, you have ${durationInWords(input.chooseWithin)} to choose.`}`,
+      `Bidding closes in ${durationInWords(closesIn)}. ${choice}`,
       describeDueDate(dearest),
       ...(await describeTerms(client, agreement)),
       ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
     ],
   });
+
   return () => {
     // The time spent on the confirmation must not shorten a brief bidding period.
     const closesAt = client.after(input.closesIn ?? closesIn);
     const deadlines = { closesAt, revealsBy: addNanos(closesAt, revealWithin), dueAt };
     return publication(input, agreement, royaltiesAndKitFee(dues), deadlines);
   };
+}
+
+function requireConsistentBidding({ isSealed, tick, revealWithin }: RfqInput): void {
+  if (isSealed && tick !== undefined) {
+    throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
+  }
+  if (!isSealed && revealWithin !== undefined) {
+    throw new InputError(
+      "open bids are not revealed",
+      "Ask for sealed bids, or leave out the time to reveal them.",
+    );
+  }
 }
 
 function publication(
@@ -358,6 +370,7 @@ export const chooseBid = task({
         throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
       }
       requireRfqStatus(id, rfq, "CHOOSING");
+
       // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
       for (const bid of rfq.bids) await client.require(bids, bid);
       const bid = (await readBids(client, rfq)).find(
@@ -367,6 +380,7 @@ export const chooseBid = task({
       if (bid?.record.quote === undefined) {
         throw new InputError("that maker has no standing bid", "", "NOT_FOUND", show);
       }
+
       const terms = termsOfBid(rfq, bid.record, bid.record.quote);
       const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
       await client.confirm({
@@ -378,10 +392,13 @@ export const chooseBid = task({
         ],
         notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
       });
+
       return op("rfq.choose", { bid: bid.id });
     });
+
     const order = receipt.eventsOf("order.placed")[0]?.order;
     if (order !== undefined) return { order };
+
     if (receipt.eventsOf("rfq.statusChanged").some((it) => it.status === "CANCELLED")) {
       throw new InputError(
         "the RFQ was cancelled, because you or an affiliate stopped the bid's licence",

@@ -111,22 +111,26 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
     uniqueKeys: false,
   });
   const place = (offset = 0) => `${fileName}:${lineCounter.linePos(offset).line}`;
+
   const [error] = document.errors;
   if (error !== undefined) throw invalidFile(`${place(error.pos[0])}: ${error.message}`);
   const { contents } = document;
   if (contents === null) return {};
   if (!isMap(contents)) throw invalidFile(`${place(contents.range[0])}: expected lines such as "bond: 10%"`);
+
   const terms: Record<string, WrittenTerm> = {};
   for (const { key: keyNode, value } of contents.items) {
     const key = isScalar(keyNode) ? String(keyNode.value) : "";
     const line = place(isNode(keyNode) ? keyNode.range[0] : 0);
     const source = `${line}: ${key}`;
+
     const term = TERMS.find((it) => it.key === key);
     if (term === undefined) {
       const match = closestMatch(key, TERM_KEYS);
       throw invalidFile(`${source}: unknown key`, match && `Did you mean ${match}?`);
     }
     if (key in terms) throw invalidFile(`${line}: Map keys must be unique`);
+
     const items = itemsOfNode(value, term.isList === true);
     if (items === undefined) {
       throw new InputError(`${source}: expected a value`, `For example, "${key}: ${term.example}".`);

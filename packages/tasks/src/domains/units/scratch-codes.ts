@@ -187,15 +187,19 @@ async function relayUse(client: TaskClient, input: CodeInput, run: Run): Promise
       "NOT_FOUND",
     );
   }
-  if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key)) {
+
+  const { publicKey } = signerOfCode(client.light.chain, unit, input.code);
+  if (!equalBytes(publicKey, before.key)) {
     return { result: "wrong code", firstUsedAt: undefined };
   }
+
   const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
   if (before.firstUse === undefined || (await run.isSigned("code.use"))) {
     await run
       .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
       .catch(ignoreLostRace);
   }
+
   const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
   if (firstUse === undefined) throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
   return {

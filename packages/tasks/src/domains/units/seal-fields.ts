@@ -31,14 +31,18 @@ export async function findSeal(
     const { id, record } = await resolveSeal(client, text);
     return { seal: id, record, serial: shortId("seal", id) };
   }
+
   const { id, record } = await resolveUnit(client, text, { maker });
   const found = (await sealsOnUnits(client, [id])).filter(
-    (it) => it.record.slot === (slot ?? it.record.slot),
+    (it) => slot === undefined || it.record.slot === slot,
   );
+
   const isPreferred = await Promise.all(found.map((it) => prefer(it.record, it.seal)));
-  const choices = found.filter((_, at) => isPreferred[at] || !isPreferred.includes(true));
+  const hasPreferred = isPreferred.includes(true);
+  const choices = found.filter((_, at) => isPreferred[at] || !hasPreferred);
   const only = onlyChoice(choices, { plural: "seals", by: "its slot" }, (it) => `${it.record.slot}`);
   if (only !== undefined) return only;
+
   throw new InputError(
     `${record.serial} has no seal${slot === undefined ? "" : " in that slot"}`,
     "Check the unit's state.",

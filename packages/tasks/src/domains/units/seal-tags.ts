@@ -207,6 +207,7 @@ export const receiveByTap = task({
     if (id === undefined) {
       throw new InputError(`${serial} has no order`, "There is no receipt to confirm.", "NOT_FOUND");
     }
+
     const order = await requireOrderFor(client, id, "receive", "confirm");
     if (!order.received.some((it) => equalBytes(it, unit))) {
       throw new InputError(
@@ -216,14 +217,19 @@ export const receiveByTap = task({
         { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
       );
     }
+
     const prove = () => submitSignedTap(client, tap, { kind: "receive", order: id }).catch(adviseDispute(id));
-    if (!((await canAct(client, order, "confirm")) && (await isLastSeal(client, order, tap.seal)))) {
+    const completesOrder =
+      (await canAct(client, order, "confirm")) && (await isLastSeal(client, order, tap.seal));
+    if (!completesOrder) {
       await prove();
       return { status: order.status, payment: "Other seals of the order still need a tap." };
     }
+
     const retry = suggest("order.confirm", idToText("ordr", id));
     const confirmation = await confirmationOf(client, id, order, input.acknowledgeWarnings, retry);
     await confirmRelease(client, order);
+
     if (!(await run.isSigned("confirm"))) await prove();
     await run.submit("confirm", () => confirmation);
     return {

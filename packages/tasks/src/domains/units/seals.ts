@@ -16,6 +16,7 @@ import { selectedUnits, unitsFields, wherePrivate } from "../../fields/units.ts"
 import { requireActingAs, requireOwnRole } from "../../records/checks.ts";
 import { batchesOf } from "../../runtime/batches.ts";
 import type { TaskClient } from "../../runtime/client.ts";
+import type { Run } from "../../runtime/run.ts";
 import { counted } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { needsCertifier } from "../../shared/chips/replacement-seals.ts";
@@ -128,44 +129,9 @@ export const attachSeals = task({
   async execute(client, input, run) {
     const { slot, chips = await client.chips() } = input;
     const all = await selectedUnits(client, input, run);
-    const sealIn = async (unit: Id<"unit">) =>
-      (await client.get(sealSlots, unit))?.find((it) => it.slot === slot)?.seal;
-    const unsealed = new Set<Id<"unit">>();
-    for (const unit of all) {
-      const { owner, serial } = await client.require(units, unit);
-      await requireActingAs(client, [owner], `seal ${serial}`);
-      if ((await sealIn(unit)) === undefined) unsealed.add(unit);
-    }
-    const blanks = await blankSeals(client, chips, unsealed.size);
-    const bindings = [...unsealed].flatMap((unit, at) =>
-      blanks.slice(at, at + 1).map((it) => ({ ...it, unit })),
-    );
-    let kept = 0;
-    for (const [at, batch] of batchesOf(all).entries()) {
-      const step = `attach ${at}`;
-      const due = bindings.filter((it) => batch.includes(it.unit));
-      const isSigned = await run.isSigned(step);
-      if (!isSigned) kept += batch.length - due.length;
-      if (isSigned || due.length > 0) {
-        await run.submit(step, () =>
-          Promise.all(
-            due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot })),
-          ),
-        );
-      }
-    }
-    if (kept > 0) client.warn(`Units that already have a seal in the slot "${slot}" keep it: ${kept}.`);
-    const seals: Id<"seal">[] = [];
-    const byMaker: Id<"unit">[] = [];
-    let activator: keyof typeof ACTIVATORS | undefined;
-    for (const unit of all) {
-      const seal = await sealIn(unit);
-      const party = await activatorOf(client, unit, slot);
-      if (seal !== undefined) seals.push(seal);
-      if (party === "maker") byMaker.push(unit);
-      else if (seal && (await client.get(publicSeals, seal))?.status === "BOUND") activator = party;
-    }
-    await scanSeals(client, run, { units: byMaker, purpose: { kind: "activate" }, chips });
+
+    await bindBlankSeals(client, run, { all, slot, chips });
+    const { seals, activator } = await activateAttachedSeals(client, run, { all, slot, chips });
     return { seals, activator, units: all };
   },
   report({ input, result: { seals, activator, units: sealed } }) {
@@ -189,6 +155,66 @@ export const attachSeals = task({
   },
   output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),
 });
+
+interface Sealing {
+  /** Includes the units that already have a seal in the slot. */
+  readonly all: readonly Id<"unit">[];
+  readonly slot: string;
+  readonly chips: readonly SealChip[];
+}
+
+async function sealInSlot(
+  client: TaskClient,
+  unit: Id<"unit">,
+  slot: string,
+): Promise<Id<"seal"> | undefined> {
+  return (await client.get(sealSlots, unit))?.find((it) => it.slot === slot)?.seal;
+}
+
+async function bindBlankSeals(client: TaskClient, run: Run, { all, slot, chips }: Sealing): Promise<void> {
+  const unsealed = new Set<Id<"unit">>();
+  for (const unit of all) {
+    const { owner, serial } = await client.require(units, unit);
+    await requireActingAs(client, [owner], `seal ${serial}`);
+    if ((await sealInSlot(client, unit, slot)) === undefined) unsealed.add(unit);
+  }
+
+  const blanks = await blankSeals(client, chips, unsealed.size);
+  const bindings = [...unsealed].flatMap((unit, at) =>
+    blanks.slice(at, at + 1).map((it) => ({ ...it, unit })),
+  );
+
+  let kept = 0;
+  for (const [at, batch] of batchesOf(all).entries()) {
+    const step = `attach ${at}`;
+    const due = bindings.filter((it) => batch.includes(it.unit));
+    const isSigned = await run.isSigned(step);
+    if (!isSigned) kept += batch.length - due.length;
+    if (isSigned || due.length > 0) {
+      await run.submit(step, () =>
+        Promise.all(due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot }))),
+      );
+    }
+  }
+  if (kept > 0) client.warn(`Units that already have a seal in the slot "${slot}" keep it: ${kept}.`);
+}
+
+/** Activates the seals that are left to the maker. `activator` is the party that must activate the others. */
+async function activateAttachedSeals(client: TaskClient, run: Run, { all, slot, chips }: Sealing) {
+  const seals: Id<"seal">[] = [];
+  const byMaker: Id<"unit">[] = [];
+  let activator: keyof typeof ACTIVATORS | undefined;
+  for (const unit of all) {
+    const seal = await sealInSlot(client, unit, slot);
+    const party = await activatorOf(client, unit, slot);
+    if (seal !== undefined) seals.push(seal);
+    if (party === "maker") byMaker.push(unit);
+    else if (seal && (await client.get(publicSeals, seal))?.status === "BOUND") activator = party;
+  }
+
+  await scanSeals(client, run, { units: byMaker, purpose: { kind: "activate" }, chips });
+  return { seals, activator };
+}
 
 export const activateSeals = task({
   name: "unit.seal.activate",
