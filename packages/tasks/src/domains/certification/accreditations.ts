@@ -66,15 +66,17 @@ const FILTERS = {
 async function findAccreditation(text: string, context: FieldContext) {
   const { client } = context;
   if (text.startsWith("accr1")) return await resolve(client, accreditations, text);
+
   const holder = await resolveParticipant(client, text);
   const standard = await context.valueOf(FILTERS.standard);
   const office = await context.valueOf(FILTERS.office);
-  const fits = (it: Accreditation) =>
-    equalBytes(it.holder, holder) &&
-    equalBytes(it.standard, standard ?? it.standard) &&
-    it.office === (office ?? it.office) &&
-    it.status !== "REVOKED";
+  const fits = (record: Accreditation) =>
+    equalBytes(record.holder, holder) &&
+    equalBytes(record.standard, standard ?? record.standard) &&
+    record.office === (office ?? record.office) &&
+    record.status !== "REVOKED";
   const found = await findRelated(client, accreditations, idToText("acct", holder), fits);
+
   const choices = await Promise.all(
     found.map(async ({ id, record }) => {
       const { code } = await client.require(standards, record.standard);
@@ -84,6 +86,7 @@ async function findAccreditation(text: string, context: FieldContext) {
   const names = { plural: "accreditations", by: "its id, or with its standard and office" };
   const chosen = onlyChoice(choices, names, (it) => it.label);
   if (chosen !== undefined) return chosen;
+
   throw new InputError(`${text} has no such accreditation`, "", "NOT_FOUND", {
     fix: suggest("certification.accreditation.list"),
   });

@@ -53,9 +53,11 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   const goods = shipment && receipt && (await purchaseCharge(client, shipment));
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
   const { isAssigned, payee } = holdersOf(invoice, parts);
+
   const isSale = origin === "order" || origin === "purchase";
   // A later holder may not read the order, so the amounts come from the invoice alone.
   const order = isSale && invoice.order ? await getIfReadable(client, orders, invoice.order) : undefined;
+
   const isWaived =
     invoice.status === "WAIVED" ||
     amount - unpaid > invoice.paid ||
@@ -68,6 +70,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
       `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
     isWaived && "The paid amount includes a part that its holder waived.",
   ];
+
   return {
     id: idToText("inv", id),
     order: goods?.order ?? invoicedOrderText(invoice),
@@ -142,6 +145,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
       "WRONG_STATUS",
     );
   }
+
   const amounts = amountsOf(order, outcome);
   if (amounts.total === 0) {
     const advice = outcome.invoice && `Export its invoice ${idToText("inv", outcome.invoice)} instead.`;
@@ -151,6 +155,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
       "NOTHING_CHARGED",
     );
   }
+
   const fees = outcome.inspection;
   const shipping = outcome.charges?.shipping ?? 0;
   const money = (amount: number) => client.money(amount, terms.currency);
@@ -158,6 +163,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
     fees > 0 && `The buyer also paid ${await money(fees)} to the inspector. That amount is not included.`,
     shipping > 0 && `The price includes ${await money(shipping)} for shipping, before tax.`,
   ];
+
   return {
     ...amounts,
     id: idToText("ordr", id),

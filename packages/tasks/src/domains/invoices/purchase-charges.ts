@@ -26,6 +26,7 @@ export async function purchaseCharge(
       "NOTHING_CHARGED",
     );
   }
+
   const [taxBps, ...otherRates] = new Set(rows.flatMap((it) => it.price?.vatBps ?? []));
   if (otherRates.length > 0) {
     throw new InputError(
@@ -33,6 +34,7 @@ export async function purchaseCharge(
       "Issue this document in your accounting system.",
     );
   }
+
   const isPaidOutside = order?.payment.kind === "outside";
   return {
     id: idToText("ship", shipment),

@@ -63,6 +63,7 @@ async function loadInvoice(client: TaskClient, id: Id<"inv">) {
   const invoice = await client.require(invoices, id);
   const { status, debtor, recourseUntil } = invoice;
   const now = client.now();
+
   const found = await Promise.all(
     invoice.receivables.map(async (part) => {
       const record = await getIfReadable(client, receivables, part);
@@ -71,6 +72,7 @@ async function loadInvoice(client: TaskClient, id: Id<"inv">) {
     }),
   );
   const parts = found.filter((it) => it !== undefined);
+
   const hidden = parts.reduce<number>((rest, it) => rest - it.record.amount, invoice.amount);
   const notes = [
     hidden > 0 &&
@@ -82,6 +84,7 @@ async function loadInvoice(client: TaskClient, id: Id<"inv">) {
       `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,
     isOwed(invoice) && (await describeCredit(client, debtor)),
   ];
+
   const due = amountDue(invoice, await client.businessTime());
   return { id, invoice, title: await versionTitle(client, invoice.version), due, parts, notes };
 }

@@ -160,6 +160,7 @@ export interface BillRow {
 export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<readonly BillRow[]> {
   const unitOf = async (it: Id<"vers">) => unitOfVersion(await client.require(designVersions, it));
   const [bill, outputUnit] = await Promise.all([client.get(bills, id), unitOf(id)]);
+
   const describe = async (line: BillLine, at: number): Promise<BillRow> => {
     const { item, min, max } = line;
     const versions = versionsOfLine(line);
@@ -179,6 +180,7 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
       notes: notes.filter(Boolean).join(", "),
     };
   };
+
   const rows: BillRow[] = [];
   for (const batch of batchesOf(bill?.lines ?? [])) {
     rows.push(...(await Promise.all(batch.map((it, at) => describe(it, rows.length + at)))));

@@ -132,23 +132,38 @@ async function addableOf(
     ? (await client.require(lots, batch)).registeredAt
     : (await getIfReadable(client, jobPeriods, job))?.to;
   const applies = (it: Lot) => ADDABLE.includes(it.status) && it.registeredAt < (madeAt ?? client.now());
-  const isReadable = (await getIfReadable(client, lots, wanted.id)) !== undefined;
-  const held: Found<"lot", Lot>[] = [];
-  for (const it of isReadable ? await coveredLots(client, wanted, applies) : []) {
-    if (!(await getIfReadable(client, deliveredLots, { company: it.record.owner, lot: it.id }))) {
-      held.push(it);
-    }
-  }
+
+  const held = await undeliveredLots(client, wanted, applies);
+
+  // The ledger's refusal says why the named lot does not count.
+  if (held.length === 0) return { available: [{ lot: wanted.id, quantity }], max: quantity };
+
   const freeOf = ({ record }: Found<"lot", Lot>) => Quantity.of(record.left - record.reserved);
   const inOrder = (rank: (it: Found<"lot", Lot>) => number) =>
     held.toSorted((a, b) => rank(a) - rank(b)).map((it) => ({ lot: it.id, quantity: freeOf(it) }));
-  // The ledger's refusal says why the named lot does not count.
-  if (held.length === 0) return { available: [{ lot: wanted.id, quantity }], max: quantity };
   const available = inOrder((it) => Number(!isOpenLot(it.record)));
+
   // A shortage goes to the last lot, which must once have had that much.
   const usedOf = (it: Found<"lot", Lot>) => it.record.registered - freeOf(it);
   const max = totalOf(available) + Math.max(...held.map(usedOf));
   return { available: totalOf(available) < quantity ? inOrder(usedOf) : available, max };
+}
+
+/** The readable lots that a name covers, without those that were delivered outside the network. */
+async function undeliveredLots(
+  client: TaskClient,
+  wanted: Wanted<"lot">,
+  applies: (lot: Lot) => boolean,
+): Promise<Found<"lot", Lot>[]> {
+  const isReadable = (await getIfReadable(client, lots, wanted.id)) !== undefined;
+  if (!isReadable) return [];
+
+  const held: Found<"lot", Lot>[] = [];
+  for (const lot of await coveredLots(client, wanted, applies)) {
+    const delivery = await getIfReadable(client, deliveredLots, { company: lot.record.owner, lot: lot.id });
+    if (!delivery) held.push(lot);
+  }
+  return held;
 }
 
 async function describeShortage(

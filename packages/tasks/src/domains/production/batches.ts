@@ -165,6 +165,22 @@ async function confirmBatch(
   await confirmRemoval(client, title, consumed);
 }
 
+function requireSampleFits(
+  { size, defective, acceptanceNumber }: Readonly<Record<"size" | "defective" | "acceptanceNumber", number>>,
+  made: number,
+): void {
+  if (size > made) {
+    throw new InputError(`the batch has only ${made} pieces`, "Use a smaller sample size.");
+  }
+  if (defective > size || acceptanceNumber >= size) {
+    throw new InputError(
+      `the counts do not fit a sample of ${size}`,
+      "Check the defective pieces and the acceptance number.",
+      "SAMPLE_INVALID",
+    );
+  }
+}
+
 async function produceOps(
   client: TaskClient,
   run: Run,
@@ -182,9 +198,11 @@ async function produceOps(
   if (input.passport !== undefined || input.acknowledgeWarnings) {
     throw new InputError("the job already has its passport and acknowledged recalls", "Leave them out.");
   }
+
   const consumed = await chooseInputs(client, input, job.version, output.quantity + output.scrap, job);
   await confirmBatch(client, input.part, output, consumed);
   await recordMissingSteps(client, run, id);
+
   const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
   const { scrap, deviation, ...batch } = output;
   return [
@@ -273,14 +291,17 @@ export const importLot = task({
     const { part: version, batchNumber: number = "", supplier, reference, shelfLife } = input;
     const { quantity, pieces } = await prepareGoods(client, run, input);
     const key = { owner: await client.me(), reference: reference ?? "" };
+
     const receipt = await run.submit("import", async () => {
       const producedAt = await productionTime(client, input.produced);
       const bestBefore = shelfLife === undefined ? undefined : addNanos(producedAt, shelfLife);
+
       const isRepeated = reference !== undefined && (await client.get(lotReferences, key)) !== undefined;
       const warnings = isRepeated ? [] : await knownBatchWarnings(client, version, number);
       if (warnings.length > 0) {
         await client.confirm({ title: `Add stock of batch ${number}`, lines: [], warnings });
       }
+
       const terms = isRepeated
         ? { version, licence: undefined, maxPerUnit: Amount.of(0) }
         : await agreeTerms(client, run, version, quantity);
@@ -297,6 +318,7 @@ export const importLot = task({
       };
       return [...partner.ops, op("lot.import", { rows: [{ ...row, isQuarantined: false }] })];
     });
+
     const [made] = receipt.eventsOf("batch.made");
     return {
       lot: made?.lot ?? must(await client.get(lotReferences, key), "the imported lot"),
@@ -363,26 +385,21 @@ export const inspectBatch = task({
       const record = await client.get(batches, batch);
       if (record === undefined) throw new InputError("there is no such batch", "Check its id.", "NOT_FOUND");
       const { maker, version, number } = record;
+
       const made = (await getIfReadable(client, lots, batch))?.registered ?? size;
-      if (size > made) {
-        throw new InputError(`the batch has only ${made} pieces`, "Use a smaller sample size.");
-      }
-      if (defective > size || acceptanceNumber >= size) {
-        throw new InputError(
-          `the counts do not fit a sample of ${size}`,
-          "Check the defective pieces and the acceptance number.",
-          "SAMPLE_INVALID",
-        );
-      }
+      requireSampleFits({ size, defective, acceptanceNumber }, made);
+
       const { characteristics } = await client.require(designVersions, version);
       const instrument =
         characteristics.length > 0 ? await chooseInstrument(client, input.instrument) : input.instrument;
       const isMaker = equalBytes(maker, await client.me());
       const standard = isMaker ? undefined : await accreditedStandard(client, ["lab"], input.standard);
       const sampleLot = isMaker ? undefined : await findSampleLot(client, batch);
+
       if (verdict === "FAIL") {
         await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: [WITHDRAWAL_NOTE] });
       }
+
       const result = input.isConfidential
         ? ({ kind: "stated", verdict } as const)
         : ({ kind: "counted", sample: { size, defective, acceptanceNumber } } as const);

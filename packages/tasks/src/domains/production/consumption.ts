@@ -49,6 +49,7 @@ export async function chooseInputs(
 ): Promise<LotQuantities> {
   const named: LotQuantity[] = [];
   for (const it of lots) named.push(...(await takeWanted(client, it, job)));
+
   const isExact = lots.length > 0 && lots.every((it) => it.quantity !== undefined);
   if (isExact && used.length > 0) {
     throw new InputError(
@@ -58,18 +59,21 @@ export async function chooseInputs(
     );
   }
   if (isExact) return named;
+
   const others = job
     ? reservationsOf(job).filter((it) => !named.some(({ lot }) => equalBytes(lot, it.lot)))
     : [];
   const hasBill = (await readLotLines(client, version)).length > 0;
   const lacksTotals = !hasBill && used.length === 0 && output > 0 && named.length + others.length > 0;
-  if (deviation !== undefined || lacksTotals || lots.some((it) => it.quantity !== undefined)) {
+  const hasSomeQuantities = lots.some((it) => it.quantity !== undefined);
+  if (deviation !== undefined || lacksTotals || hasSomeQuantities) {
     throw new InputError(
       hasBill ? "some quantities are missing" : "no bill says how much of each lot was used",
       "Name every lot that was used, with its quantity.",
       "MATERIAL_MISMATCH",
     );
   }
+
   const ids = named.map((it) => it.lot);
   const available = job ? [...named, ...others] : await lotsToReserve(client, version, output, ids);
   return await lotsToConsume(client, version, output, available, used);

@@ -112,22 +112,29 @@ export async function chooseInstrument(client: TaskClient, id: Id<"mach"> | unde
     (it) => it.record.serial,
   );
   if (chosen !== undefined) return chosen.id;
-  const [first] = owned;
-  throw new InputError(
-    id === undefined
+
+  throw uncalibratedError(id, owned[0]?.id);
+}
+
+/** `named` is the instrument that the caller chose, and `first` is the first candidate, if there is one. */
+function uncalibratedError(named: Id<"mach"> | undefined, first: Id<"mach"> | undefined): InputError {
+  const problem =
+    named === undefined
       ? "you have no active, calibrated instrument"
-      : "the instrument is not active and calibrated",
-    first === undefined
-      ? "Register an instrument, and have an auditor calibrate it."
-      : "Ask an accredited auditor to calibrate it.",
-    "NOT_CALIBRATED",
-    {
-      fix:
-        first === undefined
-          ? suggest("production.machine.create", undefined, { type: "instrument" })
-          : { ...suggest("production.machine.calibrate", idToText("mach", first.id)), by: "an auditor" },
-    },
-  );
+      : "the instrument is not active and calibrated";
+  if (first === undefined) {
+    return new InputError(
+      problem,
+      "Register an instrument, and have an auditor calibrate it.",
+      "NOT_CALIBRATED",
+      {
+        fix: suggest("production.machine.create", undefined, { type: "instrument" }),
+      },
+    );
+  }
+  return new InputError(problem, "Ask an accredited auditor to calibrate it.", "NOT_CALIBRATED", {
+    fix: { ...suggest("production.machine.calibrate", idToText("mach", first)), by: "an auditor" },
+  });
 }
 
 /** The terms of the unit's order. Undefined also for a laboratory that may not read the unit's record. */
@@ -313,6 +320,7 @@ async function recordInspections(
 ): Promise<DocumentResult> {
   const { defect, isConfidential } = input;
   const document = input.document && { ...input.document, isDirect: isConfidential };
+
   const prepare = async (remaining: readonly UnitInspection[]) => {
     const found: InspectedUnit[] = [];
     const described = new Map<string, string>();
@@ -323,15 +331,18 @@ async function recordInspections(
       changes.set(bytesToKey(unit), await partChangesOf(client, unit));
       described.set(record.serial, describeResults(results, defect));
     }
+
     const { readers, standard } = await checkInspector(client, found, input);
     const instrument = await chooseInstrument(client, input.instrument);
     await confirm(remaining, found);
     await storeDocument(client, run, document, readers);
+
     const parties = readers.filter((it) => it !== undefined);
     const hidden =
       isConfidential && (await storeConfidential(client, run, Object.fromEntries(described), parties));
     return { instrument, digest: await documentDigest(document), standard, hidden, changes };
   };
+
   const batches = inspectionBatches(inspections);
   let prepared: ReturnType<typeof prepare> | undefined;
   for (const [at, batch] of batches.entries()) {
@@ -351,6 +362,7 @@ async function recordInspections(
       });
     });
   }
+
   return { file: await storeDocument(client, run, document, []) };
 }
 

@@ -23,12 +23,19 @@ type Statuses = readonly Job["status"][];
 
 export const UNFINISHED: Statuses = ["OPEN", "RUNNING"];
 
+/** The command that a job in each status needs next. A job that has ended can only be shown. */
+const NEXT_VERBS: { readonly [Status in Job["status"]]?: "start" | "finish" } = {
+  OPEN: "start",
+  RUNNING: "finish",
+};
+
 export async function requireJob(client: TaskClient, id: Id<"job">, statuses: Statuses) {
   const job = await client.require(jobs, id);
   const name = `job ${shortId("job", id)}`;
   await requireActingAs(client, [job.maker], `run ${name}`);
   if (statuses.includes(job.status)) return job;
-  const verb = job.status === "OPEN" ? "start" : job.status === "RUNNING" ? "finish" : "show";
+
+  const verb = NEXT_VERBS[job.status] ?? "show";
   throw new InputError(`${name} is ${job.status}, not ${statuses.join(" or ")}`, "", "WRONG_STATUS", {
     fix: suggest(`production.job.${verb}`, idToText("job", id)),
   });

@@ -132,14 +132,13 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
       { fix: type === "stock" ? asBatch : undefined },
     );
   }
+
   const isUsed = usedSerialCheck(client, maker, version);
   if (input.serials === undefined) {
-    return await nextSerials(
-      input.prefix ?? serialPrefixOf(await versionTitle(client, version)),
-      count,
-      isUsed,
-    );
+    const prefix = input.prefix ?? serialPrefixOf(await versionTitle(client, version));
+    return await nextSerials(prefix, count, isUsed);
   }
+
   if (input.prefix !== undefined) {
     throw new InputError("a prefix cannot be used with serial numbers", "Give only one of them.");
   }

@@ -128,15 +128,18 @@ export async function lotsToReserve(
     requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another lot.");
     chosen.push(freeStock({ id, record }));
   }
+
   const allStock = async () => {
     const open = await findOpenLots(client, (it) => it.version !== undefined);
     return await withMappings(client, version, [...chosen, ...open.map(freeStock)]);
   };
   const lines = await addRevisions(client, await readLotLines(client, version), allStock, order?.placedAt);
+
   const owned: Stock[] = [];
-  for (const it of await usableLots(client, lines)) {
-    if (order === undefined || (await isFitForEscrow(client, it.record))) owned.push(freeStock(it));
+  for (const lot of await usableLots(client, lines)) {
+    if (order === undefined || (await isFitForEscrow(client, lot.record))) owned.push(freeStock(lot));
   }
+
   return planReservations(lines, output, {
     chosen: await withMappings(client, version, chosen),
     owned: await withMappings(client, version, owned),

@@ -55,8 +55,27 @@ function allocate(
   advice: string,
 ): LotQuantities {
   const match = matchBill(lines, stocks, [needed, wanted]);
-  const shortages = new Map<string, string>();
   const short = match.lines.filter((it) => it.filled < needed(it.line));
+  if (short.length > 0) {
+    throw new InputError(
+      `the job needs at least ${describeShortages(lines, short, needed)}`,
+      advice,
+      "QUANTITY_EXCEEDED",
+    );
+  }
+
+  return match.supplies
+    .filter((it) => it.taken > 0)
+    .map((it) => ({ lot: it.supply.lot, quantity: Quantity.of(it.taken) }));
+}
+
+/** Lines with the same name and unit are one shortage. */
+function describeShortages(
+  lines: readonly NamedLine[],
+  short: readonly { readonly line: NamedLine; readonly filled: ReturnType<Target> }[],
+  needed: Target,
+): string {
+  const shortages = new Map<string, string>();
   for (const { name, unit } of short.map((it) => it.line)) {
     const isSame = (line: NamedLine) => line.name === name && line.unit === unit;
     const missing = short
@@ -65,16 +84,7 @@ function allocate(
     const total = formatMeasurement(sumOf(lines.filter(isSame), needed), unit);
     shortages.set(`${name} ${unit}`, `${total} of ${name} (${formatMeasurement(missing, unit)} missing)`);
   }
-  if (shortages.size > 0) {
-    throw new InputError(
-      `the job needs at least ${[...shortages.values()].join(", ")}`,
-      advice,
-      "QUANTITY_EXCEEDED",
-    );
-  }
-  return match.supplies
-    .filter((it) => it.taken > 0)
-    .map((it) => ({ lot: it.supply.lot, quantity: Quantity.of(it.taken) }));
+  return [...shortages.values()].join(", ");
 }
 
 /** The earliest expiry comes first, and then the oldest lot. */
@@ -100,15 +110,18 @@ export function planReservations(
   { chosen, owned }: { readonly chosen: readonly Stock[]; readonly owned: readonly Stock[] },
 ): LotQuantities {
   if (lines.length === 0) return draw(chosen, Number.POSITIVE_INFINITY);
+
   const isInBill = acceptedBy(lines);
   const unlisted = chosen.find((it) => !isInBill(it));
   if (unlisted !== undefined) {
+    const item = unlisted.version ? "the part" : `${unlisted.class} in ${unlisted.unit}`;
     throw new InputError(
-      `the bill does not list ${unlisted.version ? "the part" : `${unlisted.class} in ${unlisted.unit}`} of lot ${shortId("lot", unlisted.lot)}`,
+      `the bill does not list ${item} of lot ${shortId("lot", unlisted.lot)}`,
       `Leave out that lot. The bill lists: ${namesOf(lines)}.`,
       "MATERIAL_MISMATCH",
     );
   }
+
   const hasChoice = suppliedBy(chosen);
   const open = lines.filter((it) => !it.isOptional && !hasChoice(it));
   return allocate(

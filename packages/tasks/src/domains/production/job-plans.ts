@@ -134,6 +134,7 @@ async function chooseMachine(
       ? await findMine(client, machines, fits)
       : [{ id, record: await client.require(machines, id) }];
   const fitting = owned.filter((it) => fits(it.record));
+
   const materials = materialsOf(await readBillLines(client, version));
   const tagged = fitting.filter(({ record }) =>
     materials.every((it) => record.tags.includes(`material:${it.class}`)),
@@ -144,6 +145,7 @@ async function chooseMachine(
     ({ record }) => `${record.serial}  ${record.model}`,
   );
   if (chosen !== undefined) return chosen.id;
+
   const wanted = `active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`;
   throw new InputError(
     id === undefined ? `you have no ${wanted}` : `that machine is not your own ${wanted}`,
@@ -191,23 +193,28 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const { terms } = order;
   const missing = await unplannedUnits(client, order);
   const quantity = input.quantity ?? missing;
+  if (missing === 0) {
+    throw new InputError("a job is already making the order's units", "", "QUANTITY_EXCEEDED", {
+      fix: suggest("production.job.finish", idToText("ordr", id)),
+    });
+  }
   if (quantity === 0 || quantity > missing) {
     throw new InputError(
-      missing === 0
-        ? "a job is already making the order's units"
-        : `the order needs ${missing} more, not ${quantity}`,
-      missing === 0 ? "" : "Leave out the number of units.",
+      `the order needs ${missing} more, not ${quantity}`,
+      "Leave out the number of units.",
       "QUANTITY_EXCEEDED",
-      { fix: missing === 0 ? suggest("production.job.finish", idToText("ordr", id)) : undefined },
     );
   }
+
   const kit = terms.kit && (await client.require(kits, terms.kit));
   const licence = order.licence && (await client.require(licences, order.licence));
   const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
   const failsAt = addNanos(terms.dueAt, terms.lateMax);
   const defaultDue = failsAt < latest ? failsAt : latest;
+
   const reserved = await reserveMaterial(client, input, terms.version, quantity, order);
   if (terms.lotStandards.length > 0) await warnOfUncertified(client, reserved, terms.lotStandards);
+
   return {
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),
@@ -278,10 +285,9 @@ async function planWithoutOrder(
     input.amount ?? parseMeasurement(`${input.quantity ?? 1}`),
     unitOfVersion(version),
   );
-  const published =
-    kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
-  const record = published && (await client.require(kits, published));
-  const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
+
+  const kit = kind === "stock" ? await findLiveKit(client, id, settingsDigest) : undefined;
+
   const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
   const { licence, takesLicence } = await chooseLicence(
     client,
@@ -291,12 +297,14 @@ async function planWithoutOrder(
   );
   const reserved = await reserveMaterial(client, input, id, quantity);
   const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeWarnings === true);
+
   const lines =
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, quantity);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
   const title = `Make ${quantity} × ${await versionTitle(client, id)} for stock`;
   const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
   if (lines.length > 0) await client.confirm({ title, lines, notes, terms: termsDigest(id, maxPerUnit) });
+
   const purpose =
     kind === "test"
       ? { kind, version: id, licence }
@@ -311,6 +319,19 @@ async function planWithoutOrder(
     dueBy: client.after(due),
     takesLicence,
   };
+}
+
+/** The kit that publishes these settings for the version, if it is still live. */
+async function findLiveKit(
+  client: TaskClient,
+  version: Id<"vers">,
+  settingsDigest: JobPlan["settingsDigest"],
+) {
+  const id = await client.get(kitSettings, { version, settingsDigest });
+  if (id === undefined) return undefined;
+
+  const record = await client.require(kits, id);
+  return record.status === "LIVE" ? { id, ...record } : undefined;
 }
 
 /** Checks the request, and asks for confirmation if the job holds money. */

@@ -44,6 +44,7 @@ async function readInputs(client: TaskClient, batch: Id<"lot">) {
   const id = (await getIfReadable(client, batchDetails, batch))?.job;
   const job = id && (await getIfReadable(client, jobs, id));
   if (job === undefined) return undefined;
+
   const ids = job.lots.map((it) => it.lot);
   // A machine's job can make several batches, and has only the totals for all of them.
   const isOfJob = !isImplicitJob(job);
@@ -51,11 +52,13 @@ async function readInputs(client: TaskClient, batch: Id<"lot">) {
     client.getMany(lots, ids),
     readBatches(client, job.maker, ids).catch(unlessUnindexed),
   ]);
+
   const used = job.lots.flatMap(({ lot, consumed }, at) => {
     const record = records[at];
     return record && consumed ? [{ id: lot, record, consumed }] : [];
   });
   const byBatch = Map.groupBy(used, (it) => reported?.get(idToText("lot", it.id))?.key ?? it);
+
   const rowOf = async (all: typeof used) => {
     const { id: lot, record } = must(all[0], "an input");
     const { version, class: material, unit } = record;
@@ -72,6 +75,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
   const stock = await getIfReadable(client, lots, id);
   const whole: WholeBatch | undefined = stock && (await readWholeBatch(client, stock.owner, id));
   const received = whole?.entries.map((it) => it.id) ?? [id];
+
   const [lot, batch, label, warnings, receipts, inputs, reported] = await Promise.all([
     stock ?? client.require(namedLots, id),
     client.get(batches, stock?.batch ?? id),
@@ -84,6 +88,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
         .call(getBatchTotals, { owner: stock.owner, lot: id, signal: client.signal })
         .catch(unlessUnindexed),
   ]);
+
   const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
   return {
     id,

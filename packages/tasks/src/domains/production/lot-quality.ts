@@ -92,14 +92,9 @@ async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
 async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Promise<void> {
   const failed = await client.getMany(lots, ids);
   const me = await client.me();
+
   const notes = ["The failure stays visible on these goods, and on all that is made from them later."];
-  // A share that has just been split off has no products.
-  const used: string[] = [];
-  for (const [at, it] of failed.entries()) {
-    if (it && it.left - it.reserved < it.registered) {
-      used.push(await lotLabel(client, must(ids[at], "a lot"), it));
-    }
-  }
+  const used = await usedLotLabels(client, ids, failed);
   if (used.length > 0) {
     notes.push(`It also marks what you have split off or already made from ${used.join(", ")}.`);
   }
@@ -107,23 +102,52 @@ async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Pr
     "It does not reach any other lot of the batch, or its products. To warn all of them, recall the affected goods.",
     "It does not reach goods that you passed on unchanged, even if they come back. Fail returned goods separately.",
   );
-  const sources = new Set<string>();
-  for (const id of failed.flatMap((it) => it?.parents ?? [])) {
-    const source = await getIfReadable(client, lots, id);
-    if (source && equalBytes(source.owner, me) && !ids.some((it) => equalBytes(it, id))) {
-      sources.add(await lotLabel(client, id, source));
-    }
-  }
-  if (sources.size > 0) {
+
+  const sources = await sourceLabels(client, me, ids, failed);
+  if (sources.length > 0) {
     notes.push(
-      `The goods came from ${[...sources].join(", ")}. The other goods and products from there get no warning. If they may have the defect, fail that lot too, by its id. It can be empty.`,
+      `The goods came from ${sources.join(", ")}. The other goods and products from there get no warning. If they may have the defect, fail that lot too, by its id. It can be empty.`,
     );
   }
+
   if (failed.some((it) => it?.reserved)) {
     notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
   }
   notes.push(WITHDRAWAL_NOTE);
+
   await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
+}
+
+/** Names the failed lots from which goods were taken. A share that has just been split off has no products. */
+async function usedLotLabels(
+  client: TaskClient,
+  ids: readonly Id<"lot">[],
+  failed: readonly (Lot | undefined)[],
+): Promise<string[]> {
+  const used: string[] = [];
+  for (const [at, lot] of failed.entries()) {
+    if (lot && lot.left - lot.reserved < lot.registered) {
+      used.push(await lotLabel(client, must(ids[at], "a lot"), lot));
+    }
+  }
+  return used;
+}
+
+/** Names the owner's lots from which the failed lots came, unless they fail too. */
+async function sourceLabels(
+  client: TaskClient,
+  owner: Id<"acct">,
+  ids: readonly Id<"lot">[],
+  failed: readonly (Lot | undefined)[],
+): Promise<string[]> {
+  const sources = new Set<string>();
+  for (const id of failed.flatMap((it) => it?.parents ?? [])) {
+    const source = await getIfReadable(client, lots, id);
+    if (source && equalBytes(source.owner, owner) && !ids.some((it) => equalBytes(it, id))) {
+      sources.add(await lotLabel(client, id, source));
+    }
+  }
+  return [...sources];
 }
 
 export const inspectLot = task({
@@ -145,27 +169,33 @@ export const inspectLot = task({
     const verdict = VERDICTS[input.verdict];
     const reworkedOf = async (lot: Id<"lot">) =>
       verdict === "PASS" ? await reworkedFailures(client, lot) : [];
+    const findStock = () =>
+      verdict === "PASS" && input.serials === undefined
+        ? preferFailed(client, input.lot, reworkedFailures)
+        : unmarkedFirst(client, input.lot);
+    // QU-3: goods with a decision share their labels with no others.
     const ids = await separateShare(
       client,
       run,
       input,
-      () =>
-        verdict === "PASS" && input.serials === undefined
-          ? preferFailed(client, input.lot, reworkedFailures)
-          : unmarkedFirst(client, input.lot),
-      // QU-3: goods with a decision share their labels with no others.
-      async (it) => sharesLabels(it.record) && (await reworkedOf(it.id)).length > 0,
+      findStock,
+      async (lot) => sharesLabels(lot.record) && (await reworkedOf(lot.id)).length > 0,
     );
+
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       if (verdict === "FAIL") await confirmFailure(client, ids);
       const inspect = async (lot: Id<"lot">) =>
         op("lot.inspect", { lot, verdict, reworked: await reworkedOf(lot), digest });
       return { readers: [], ops: await Promise.all(ids.map(inspect)) };
     });
+
     const events = receipt.eventsOf("lot.inspected");
     const inspected = events.map((it) => it.lot);
     const failures = events.flatMap((it) => (it.failure ? [it.failure] : []));
-    for (const failure of failures) if (await waitForSpread(client, failure)) break;
+    for (const failure of failures) {
+      const isSpreading = await waitForSpread(client, failure);
+      if (isSpreading) break;
+    }
     return { lot: must(inspected[0], "a lot"), lots: inspected, failures, verdict, file };
   },
   async report({ client, result: { lot, lots: ids, verdict } }) {
@@ -238,6 +268,7 @@ export const decideLot = task({
     };
     const ids = await separateShare(client, run, input, findFailed, (it) => sharesLabels(it.record));
     const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
+
     const decide = async () => {
       const title = `${DECISION_TITLES[input.decision]} ${await describeLot(client, ...ids)}`;
       const notes = [
@@ -254,6 +285,7 @@ export const decideLot = task({
         });
       return await Promise.all(ids.map(decideOne));
     };
+
     const writeOff = async (lot: Id<"lot">) => {
       const { left, positions } = await client.require(lots, lot);
       return op("lot.lose", { lot, quantity: left, positions });
@@ -262,6 +294,7 @@ export const decideLot = task({
     if (decision === "scrap") {
       await run.submit("write off", () => Promise.all(ids.map(writeOff)), { isLast: true });
     }
+
     return { lot: must(ids[0], "a lot"), lots: ids };
   },
   async report({ client, input: { decision }, result: { lot } }) {

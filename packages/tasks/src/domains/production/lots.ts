@@ -209,26 +209,22 @@ async function chooseLot(
 ): Promise<Found<"lot", Lot>> {
   const first = must(stock[0], "a lot");
   if (stock.length === 1) return first;
-  const pieces =
-    serials &&
-    (await findPieces(
-      client,
-      stock.map((it) => it.id),
-      serials,
-    ));
-  const preferred: Found<"lot", Lot>[] = [];
-  for (const it of stock) {
-    const holdsPiece = pieces?.some(({ lot }) => equalBytes(lot, it.id));
-    if (holdsPiece ?? (isOpenLot(it.record) && !(await isLotMarked(client, it.id)))) preferred.push(it);
-  }
+
+  const ids = stock.map((it) => it.id);
+  const pieces = serials && (await findPieces(client, ids, serials));
+  const preferred = pieces
+    ? stock.filter(({ id }) => pieces.some(({ lot }) => equalBytes(lot, id)))
+    : await openUnmarkedLots(client, stock);
   const fitting = preferred.length > 0 ? preferred : stock;
+
   const wanted = pieces
     ? undefined
     : quantities?.reduce((sum, it) => sum + quantityIn(it, first.record.unit), 0);
-  const chosen = fitting.find(
-    ({ record }) => fitting.length === 1 || (wanted !== undefined && wanted <= record.left - record.reserved),
-  );
+  const holdsWanted = ({ record }: Found<"lot", Lot>) =>
+    wanted !== undefined && wanted <= record.left - record.reserved;
+  const chosen = fitting.length === 1 ? fitting[0] : fitting.find(holdsWanted);
   if (chosen !== undefined) return chosen;
+
   const lines = fitting.map(
     ({ id, record }) =>
       `  ${shortId("lot", id)}  ${formatMeasurement(record.left - record.reserved, record.unit)}`,
@@ -238,6 +234,14 @@ async function chooseLot(
     `Repeat it for each lot, with its quantity, its serial numbers or its id:\n${lines.join("\n")}`,
     "QUANTITY_EXCEEDED",
   );
+}
+
+async function openUnmarkedLots(client: TaskClient, stock: readonly Found<"lot", Lot>[]) {
+  const usable: Found<"lot", Lot>[] = [];
+  for (const lot of stock) {
+    if (isOpenLot(lot.record) && !(await isLotMarked(client, lot.id))) usable.push(lot);
+  }
+  return usable;
 }
 
 const CHOICE_OF_LOT =

@@ -125,6 +125,7 @@ export const createMachine = task({
           "DUPLICATE",
         );
       }
+
       const { country } = await client.require(participants, registrant);
       const fields = {
         type,
@@ -133,9 +134,11 @@ export const createMachine = task({
         parent,
         ...profileFields(input, { site: "", region: country, tags: [] }),
       };
+
       // Invalid text must not leave a key behind.
       const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
       requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
+
       const key =
         newKey && !keyRequest ? keyFields(client, newKey, serial) : requestedKey(client, keyRequest);
       return op("machine.register", { ...fields, ...(await key) });

@@ -101,28 +101,30 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
       `Use a QIF file with 1 to ${RESULTS_MAX} results.`,
     );
   }
+
   const digest = await documentDigest(file);
   const matcher = new Matcher(client, qif, document, digest, await scopeOf(client, input));
   for (const [done, result] of document.results.entries()) {
     client.progress({ message: "Matching serial numbers", done, total });
     await matcher.add(result);
   }
+
   const { inspections } = matcher;
   const problems = matcher.problems();
-  if (inspections.length === 0 || (problems.length > 0 && !input.partial)) {
+  const hasMatches = inspections.length > 0;
+  if (!hasMatches || (problems.length > 0 && !input.partial)) {
+    const advice = hasMatches
+      ? "A partial import records the results that match."
+      : "Name the job, or check the maker and the prefix.";
     throw new InputError(
       `${total - inspections.length} of ${total} results in ${file.name} do not match, so nothing was recorded`,
-      [
-        ...problems,
-        inspections.length > 0
-          ? "A partial import records the results that match."
-          : "Name the job, or check the maker and the prefix.",
-      ].join("\n"),
+      [...problems, advice].join("\n"),
       "MEASUREMENTS_MISMATCH",
-      { fix: inspections.length > 0 ? partialImport(input) : matcher.rework },
+      { fix: hasMatches ? partialImport(input) : matcher.rework },
     );
   }
   for (const warning of [...matcher.warnings, ...problems]) client.warn(warning);
+
   const pending = inspections.filter((it) => it.isNew);
   const report = {
     inspections: pending,
@@ -131,6 +133,7 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
     instrument,
     standard,
   };
+
   // An interrupted attempt has stored the report. Its inspections are no longer pending, so no step is resent.
   const isResumed = await run.hasEffects();
   if (isResumed) client.reportResumed();
@@ -255,12 +258,14 @@ class Matcher {
     if (found === undefined) return [scope.notFound];
     const { unit, serial, quality, version } = found;
     if (this.inspections.some((it) => it.serial === serial)) return [`another result also matches ${serial}`];
+
     const { results, problems, warnings } = this.qif.compareWithDesign(
       this.document,
       result,
       await this.design(version),
     );
     if (problems.length > 0) return problems;
+
     const me = await client.me();
     const earlier = await readInspections(client, unit);
     const isNew = !earlier.some((it) => equalBytes(it.digest, this.digest) && equalBytes(it.inspector, me));
@@ -269,14 +274,17 @@ class Matcher {
       this.rework ??= { ...suggest("unit.rework", idToText("unit", unit)), by };
       return ["the unit has failed another inspection. Its maker can rework it"];
     }
+
     for (const warning of warnings) this.warnings.add(warning);
     const verdict = verdictOf(results);
-    const conflict =
-      result.verdict === undefined || result.verdict === verdict
-        ? undefined
-        : `${serial} is a ${result.verdict} in the file, but a ${verdict} by the design's tolerances.`;
-    if (conflict !== undefined) this.warnings.add(conflict);
-    this.inspections.push({ unit, serial, results, isNew, isDisputed: conflict !== undefined });
+    const isDisputed = result.verdict !== undefined && result.verdict !== verdict;
+    if (isDisputed) {
+      this.warnings.add(
+        `${serial} is a ${result.verdict} in the file, but a ${verdict} by the design's tolerances.`,
+      );
+    }
+
+    this.inspections.push({ unit, serial, results, isNew, isDisputed });
     return [];
   }
 

@@ -203,16 +203,19 @@ export const reverseBatch = task({
           "WRONG_STATUS",
         );
       }
+
       const portions = withinOneStep(await reversedPortions(client, input, record));
       const quantity = totalOf(portions);
       const { returned, lines, remaining } = await planReturns(client, input, batch, portions);
+
       const product = record.version && (await client.get(designVersions, record.version));
+      const corrected = formatMeasurement(Math.max(0, remaining - quantity), unit);
       await client.confirm({
         title: `Reverse ${formatMeasurement(quantity, unit)} of ${await goodsLabel(client, lot, record)}`,
         lines: [
           {
             label: "Corrected quantity",
-            value: `${formatMeasurement(Math.max(0, remaining - quantity), unit)} instead of ${formatMeasurement(remaining, unit)}`,
+            value: `${corrected} instead of ${formatMeasurement(remaining, unit)}`,
           },
           ...lines,
         ],
@@ -222,6 +225,7 @@ export const reverseBatch = task({
           ...(record.programme ? ["The programme's capacity does not return."] : []),
         ],
       });
+
       return portions.map((it, at) => op("batch.reverse", { ...it, reason, returned: returned[at] ?? [] }));
     });
     return {

@@ -277,31 +277,45 @@ export async function separateShare(
 ): Promise<readonly Id<"lot">[]> {
   const saved = await run.remember("share", async () => {
     const stock = await findStock();
-    const isAll = share.quantity === undefined && share.serials === undefined;
-    const portions = await takeShare(client, stock, share);
-    const portionOf = ({ id }: Found<"lot", Lot>) => portions.find((it) => equalBytes(it.lot, id));
-    const whole: Id<"lot">[] = [];
-    const split: LotQuantity[] = [];
-    for (const lot of withinOneStep(isAll ? stock : stock.filter(portionOf))) {
-      const portion = portionOf(lot);
-      if ((isAll || portion?.quantity === lot.record.left) && !(await mustSplit(lot))) whole.push(lot.id);
-      else if (portion !== undefined) split.push(portion);
-      else throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
-    }
-    if (whole.length + split.length === 0) {
-      throw new InputError("the quantity is zero", "Use a positive quantity.", "QUANTITY_ZERO");
-    }
-    return encode(sharePlan, { whole, split });
+    return encode(sharePlan, await planShare(client, stock, share, mustSplit));
   });
   const plan = decode(sharePlan, saved);
   assert(!isRejection(plan), "a saved share is valid");
   if (plan.split.length === 0) return plan.whole;
+
   const receipt = await run.submit("split", () =>
     plan.split.map(({ lot, quantity, positions }) =>
       op("lot.split", { lot, quantities: [quantity], positions }),
     ),
   );
   return [...plan.whole, ...receipt.eventsOf("lot.split").map((it) => it.part)];
+}
+
+/** Divides a share into the lots that it takes whole, and the portions that must be split off. */
+async function planShare(
+  client: TaskClient,
+  stock: readonly Found<"lot", Lot>[],
+  share: Share,
+  mustSplit: (lot: Found<"lot", Lot>) => boolean | Promise<boolean>,
+) {
+  const isAll = share.quantity === undefined && share.serials === undefined;
+  const portions = await takeShare(client, stock, share);
+  const portionOf = ({ id }: Found<"lot", Lot>) => portions.find((it) => equalBytes(it.lot, id));
+
+  const whole: Id<"lot">[] = [];
+  const split: LotQuantity[] = [];
+  for (const lot of withinOneStep(isAll ? stock : stock.filter(portionOf))) {
+    const portion = portionOf(lot);
+    const takesAll = isAll || portion?.quantity === lot.record.left;
+    if (takesAll && !(await mustSplit(lot))) whole.push(lot.id);
+    else if (portion !== undefined) split.push(portion);
+    else throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
+  }
+
+  if (whole.length + split.length === 0) {
+    throw new InputError("the quantity is zero", "Use a positive quantity.", "QUANTITY_ZERO");
+  }
+  return { whole, split };
 }
 
 /** What a job has reserved or, without a job, what is free. */
@@ -328,16 +342,19 @@ export async function takeWanted(
       "MATERIAL_MISMATCH",
     );
   }
+
   const total = totalOf(available);
   const quantity = wanted.quantity ? quantityIn(wanted.quantity, lot.unit) : total;
   // A job that deviates can use more than it has reserved.
-  if (quantity === 0 || (quantity > total && job === undefined)) {
+  const exceedsStock = quantity > total && job === undefined;
+  if (quantity === 0 || exceedsStock) {
     throw new InputError(
       `only ${formatMeasurement(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
       "Use a smaller quantity, or name another lot.",
       "QUANTITY_EXCEEDED",
     );
   }
+
   return allocate(available, quantity);
 }
 

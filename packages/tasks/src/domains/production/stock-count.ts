@@ -111,6 +111,7 @@ export const restoreLot = task({
         const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
         if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
       }
+
       const max = totalOf(available);
       const positions = serials && (await lostPositions(client, record, serials));
       const quantity = stated
@@ -123,14 +124,16 @@ export const restoreLot = task({
           "QUANTITY_EXCEEDED",
         );
       }
+
       const portions = positions
         ? allocatePieces(available, quantity, positions)
         : allocate(available, quantity);
+
       const lines: SummaryLine[] = [];
-      for (const it of portions) {
+      for (const portion of portions) {
         lines.push({
-          label: await lotLabel(client, it.lot, record),
-          value: formatMeasurement(it.quantity, record.unit),
+          label: await lotLabel(client, portion.lot, record),
+          value: formatMeasurement(portion.quantity, record.unit),
         });
       }
       await client.confirm({ title: "Return to stock", lines });
@@ -270,32 +273,37 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
   const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
   const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
   const recorded = shelf.reduce((sum, it) => sum + it.record.left, 0);
+
   let difference = counted - recorded;
   const ops: Op[] = [];
   const restored: OwnLot[] = [];
-  for (const it of shelf) {
-    const { left, reserved } = it.record;
-    const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, it)));
+  for (const lot of shelf) {
+    const { left, reserved } = lot.record;
+    const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, lot)));
     difference -= change;
-    const found = it === named ? Math.max(0, difference) : 0;
+    const found = lot === named ? Math.max(0, difference) : 0;
+
     // An approver sees only the operations, so they include the unchanged lots if one step can hold them all.
-    if (change === 0 && it !== named && (left === 0 || shelf.length > STEP_OPS_MAX)) continue;
-    const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
+    const isUnchanged = change === 0 && lot !== named;
+    if (isUnchanged && (left === 0 || shelf.length > STEP_OPS_MAX)) continue;
+
+    const stock = found > 0 ? await foundStockOf(client, lot.record) : undefined;
     const terms = stock && (await agreeFoundTerms(client, run, stock.version, found));
     ops.push(
       op("lot.count", {
-        lot: it.id,
+        lot: lot.id,
         reason: input.reason,
         recorded: left,
         quantity: Quantity.of(left + change + found),
         number: stock?.number,
         licence: terms?.licence,
         maxPerUnit: terms?.maxPerUnit,
-        surpluses: await surplusesAfter(client, it, restored),
+        surpluses: await surplusesAfter(client, lot, restored),
       }),
     );
-    if (change > 0) restored.push(it);
+    if (change > 0) restored.push(lot);
   }
+
   if (difference < 0) {
     throw new InputError(
       `jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`,
@@ -303,6 +311,7 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
       "LOT_RESERVED",
     );
   }
+
   await client.confirm({
     title: `Count ${formatMeasurement(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
     lines: countLines(unit, recorded, counted, difference),

@@ -26,29 +26,35 @@ function findingsOf(node: ChainNode | undefined): string {
   return [...warnings.map((it) => it.source), ...certificates.map((it) => it.id)].join();
 }
 
+/** The movements that take goods to a customer. */
+const DELIVERY_KINDS: readonly Movement["kind"][] = ["shipped", "inTransit", "sold", "deliveredOutside"];
+/** The movements after which goods are still of the same batch. */
+const SAME_BATCH_KINDS: readonly Movement["kind"][] = ["split", "restored", "recovered"];
+
 /** Draws a job as its only batch, and a lot that was split off for a customer as its parent. */
 function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonly Movement[] {
   const outgoing = Map.groupBy(movements, (it) => it.from);
-  const replacements = new Map<string, string>();
-  for (const { from, to, kind } of movements) {
-    if (kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1) {
-      replacements.set(from, to);
-    }
-    const isDelivered =
-      kind === "split" &&
-      outgoing.get(to)?.every((it) => ["shipped", "inTransit", "sold", "deliveredOutside"].includes(it.kind));
+  const makesOnlyBatch = ({ from, to, kind }: Movement) =>
+    kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1;
+  const splitsForCustomer = ({ from, to, kind }: Movement) => {
+    const isDelivered = kind === "split" && outgoing.get(to)?.every((it) => DELIVERY_KINDS.includes(it.kind));
     const part = nodes.get(to);
-    if (
-      isDelivered &&
-      part?.record?.balance?.inStock === 0 &&
-      findingsOf(part) === findingsOf(nodes.get(from))
-    ) {
-      replacements.set(to, from);
-    }
+    return (
+      isDelivered && part?.record?.balance?.inStock === 0 && findingsOf(part) === findingsOf(nodes.get(from))
+    );
+  };
+
+  const replacements = new Map<string, string>();
+  for (const movement of movements) {
+    if (makesOnlyBatch(movement)) replacements.set(movement.from, movement.to);
+    if (splitsForCustomer(movement)) replacements.set(movement.to, movement.from);
   }
-  for (const it of nodes.values()) {
-    if (roots.includes(it) || it.hasMore || it.kind === "hidden") replacements.delete(it.key);
+
+  for (const node of nodes.values()) {
+    const mustBeDrawn = roots.includes(node) || node.hasMore || node.kind === "hidden";
+    if (mustBeDrawn) replacements.delete(node.key);
   }
+
   const drawn = (key: string) => replacements.get(key) ?? key;
   return movements.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
 }
@@ -56,6 +62,7 @@ function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonl
 /** By the key of a lot: the first lot of its batch in the chain, in whose box it is drawn. */
 function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Movement[]) {
   const sources = new Map(roots.slice(1).map((it) => [it.key, root.key]));
+
   // BA-4: the deliveries of one supplier with the same part and number are one batch.
   const deliveries = Map.groupBy(nodes.values(), ({ key, record }) =>
     record?.outsideSupplier && record.name
@@ -63,30 +70,28 @@ function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Mo
       : key,
   );
   for (const [first, ...later] of deliveries.values()) {
-    for (const it of later) if (first && !roots.includes(it)) sources.set(it.key, first.key);
-  }
-  for (const { from, to, kind } of movements) {
-    const isOneBatch =
-      ["split", "restored", "recovered"].includes(kind) ||
-      (kind === "merged" && nodes.get(to)?.kind === "batch");
-    if (
-      isOneBatch &&
-      from !== to &&
-      to !== root.key &&
-      nodes.get(from)?.record &&
-      nodes.get(to)?.record &&
-      !sources.has(to)
-    ) {
-      sources.set(to, from);
+    for (const node of later) {
+      if (first && !roots.includes(node)) sources.set(node.key, first.key);
     }
   }
-  const firstOf = (key: string) => {
-    // The set ends a cycle, which only a faulty node can report.
-    const path = new Set([key]);
-    for (const it of path) path.add(sources.get(it) ?? it);
-    return [...path].at(-1) ?? key;
-  };
-  return new Map(Array.from(sources.keys(), (it) => [it, firstOf(it)]));
+
+  for (const { from, to, kind } of movements) {
+    const isOneBatch =
+      SAME_BATCH_KINDS.includes(kind) || (kind === "merged" && nodes.get(to)?.kind === "batch");
+    if (!isOneBatch || from === to || to === root.key) continue;
+
+    const hasRecords = nodes.get(from)?.record && nodes.get(to)?.record;
+    if (hasRecords && !sources.has(to)) sources.set(to, from);
+  }
+
+  return new Map(Array.from(sources.keys(), (it) => [it, firstSourceOf(it, sources)]));
+}
+
+function firstSourceOf(key: string, sources: ReadonlyMap<string, string>): string {
+  // The set ends a cycle, which only a faulty node can report.
+  const path = new Set([key]);
+  for (const it of path) path.add(sources.get(it) ?? it);
+  return [...path].at(-1) ?? key;
 }
 
 /** The steps from the root, which are negative upstream. */
@@ -127,6 +132,7 @@ export function groupSupplyChain(chain: SupplyChain): {
   const movements = ofLots.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
   const otherLots = Map.groupBy(firstLots.keys(), drawn);
   const nodesOf = (keys: readonly string[] = []) => keys.flatMap((it) => chain.nodes.get(it) ?? []);
+
   const distances = distancesFrom(chain.root.key, movements);
   const rows = Map.groupBy(distances, ([key, distance]) =>
     key === chain.root.key ? "root" : Math.max(-DISTANCE_MAX, Math.min(DISTANCE_MAX, distance)),
@@ -134,8 +140,15 @@ export function groupSupplyChain(chain: SupplyChain): {
   const boxes = [...rows.values()].flatMap((row) =>
     boxesOf(nodesOf(row.map(([key]) => key)), (it) => nodesOf(otherLots.get(it.key))),
   );
+
+  return { boxes, arrows: arrowsBetween(boxes, movements) };
+}
+
+/** One arrow for all movements from one box to another. Movements within a box get none. */
+function arrowsBetween(boxes: readonly ChainBox[], movements: readonly Movement[]): ChainArrow[] {
   const byMember = new Map(boxes.flatMap((box) => box.members.map((it) => [it.key, box] as const)));
   const boxOf = (key: string) => must(byMember.get(key), "the box of a record");
+
   const arrows = [...Map.groupBy(movements, (it) => boxOf(it.from))].flatMap(([from, leaving]) =>
     [...Map.groupBy(leaving, (it) => boxOf(it.to))].map(([to, between]) => ({
       from,
@@ -143,5 +156,5 @@ export function groupSupplyChain(chain: SupplyChain): {
       movements: between,
     })),
   );
-  return { boxes, arrows: arrows.filter((it) => it.from !== it.to) };
+  return arrows.filter((it) => it.from !== it.to);
 }

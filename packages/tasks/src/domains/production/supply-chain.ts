@@ -123,9 +123,12 @@ class ChainBuilder {
 
   /** Goods that are rejected or private have no movement of their own that leads to their shipment. */
   addContents({ key, record }: ChainNode): void {
-    const linked = new Set(
-      [...this.movements.values()].flatMap(({ from, to }) => (from === key ? to : to === key ? from : [])),
-    );
+    const linked = new Set<string>();
+    for (const { from, to } of this.movements.values()) {
+      if (from === key) linked.add(to);
+      else if (to === key) linked.add(from);
+    }
+
     for (const { record: goods, kind, quantity, unit } of record?.edges ?? []) {
       if (goods !== undefined && !linked.has(goods)) {
         this.add({ from: this.nodeOf(goods).key, to: key, kind, quantity, unit }, goods);
@@ -209,20 +212,19 @@ function gapsOf(traces: readonly Trace[]): SupplyChain["gaps"] {
 
 async function chainOf(client: TaskClient, forward: Trace, backward?: Trace): Promise<SupplyChain> {
   const traces = backward ? [forward, backward] : [forward];
-  const builder = new ChainBuilder(
-    await readNames(
-      client,
-      traces.flatMap((it) => [...it.nodes.values()]),
-    ),
-  );
+  const records = traces.flatMap((it) => [...it.nodes.values()]);
+  const builder = new ChainBuilder(await readNames(client, records));
+
   // A record in both traces keeps its forward edges.
   for (const it of traces.toReversed()) builder.addRecords(it);
   // A recall names the jobs of declared batches, so they remain as records, but are not drawn.
   if (backward) builder.addMovements(withoutImplicitJobs(backward), "backward");
   builder.addMovements(withoutImplicitJobs(forward), "forward");
+
   const { nodes, deliveries, movements } = builder;
   const roots = forward.roots.map((it) => must(nodes.get(it), "a traced record"));
   for (const it of roots) if (it.kind === "shipment") builder.addContents(it);
+
   return {
     root: must(roots[0], "the traced record"),
     roots,

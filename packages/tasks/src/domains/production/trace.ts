@@ -297,6 +297,7 @@ async function readGraph(
   let { position } = start;
   let edgesLeft = limit;
   let isComplete = true;
+
   while (queue.length > 0) {
     const ids = queue.splice(0, TRACE_RECORDS_MAX);
     // The output of a job is another batch, with positions of its own.
@@ -304,6 +305,7 @@ async function readGraph(
     const query = { direction, position, limit: Math.max(1, Math.min(SEARCH_PAGE_MAX, edgesLeft)) };
     const page = await readNodes(client, ids, query);
     isComplete &&= page.isComplete;
+
     for (const node of page.items) {
       // The other goods in a shipment have nothing to do with the traced ones.
       const isEnd = node.id.startsWith("ship1") && !start.roots.includes(node.id);
@@ -312,6 +314,7 @@ async function readGraph(
         : await readEdges(client, node, query, edgesLeft);
       edgesLeft -= edges.length;
       nodes.set(node.id, { ...node, edges, next });
+
       // RC-31: the goods that came back can be another batch.
       if (edges.some((it) => it.kind === "cameBack")) position = undefined;
       for (const { record } of edges) {
@@ -321,6 +324,7 @@ async function readGraph(
       }
     }
   }
+
   return { nodes, isComplete };
 }
 

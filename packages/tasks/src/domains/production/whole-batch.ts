@@ -82,16 +82,20 @@ export async function proveBatch(
     read(reported.entries),
     read(reported.stock.map((it) => it.id)),
   ]);
+
   const all = [...entries, ...stock].map((it) => it.record);
   const compared = named.owner ? [...all, { ...named, owner }] : all;
+  const lotsByOrigin = new Map(compared.map((lot) => [lot.batch?.join() ?? originText(lot), lot]));
   const identities = new Set<string>();
-  for (const it of new Map(compared.map((lot) => [lot.batch?.join() ?? originText(lot), lot])).values()) {
-    identities.add((await batchIdentity(client, it)) ?? originText(it));
+  for (const lot of lotsByOrigin.values()) {
+    identities.add((await batchIdentity(client, lot)) ?? originText(lot));
   }
+
   const fits = named.owner !== undefined || all.some((it) => originText(it) === originText(named));
   if (identities.size > 1 || (!fits && reported.isComplete)) {
     throw client.light.unproven("the lots that the node named are not of one batch");
   }
+
   return { entries, stock, isComplete: reported.isComplete };
 }
 
@@ -136,33 +140,46 @@ export async function findBatchScope(client: TaskClient, id: Id<"lot">): Promise
   if (batch === undefined) {
     return { entries: [id], origins: [named?.batch ?? id], isComplete: named?.parents.length === 0 };
   }
-  const [entries, origins]: [OwnLot[], Id<"lot">[]] = [[], []];
-  const queue = [batch];
-  const seen = new Set<string>();
-  let isComplete = true;
-  // The loop also visits the batches that it adds.
-  for (const it of queue) {
-    isComplete &&= it.isComplete;
-    const original: OwnLot[] = [];
-    for (const entry of it.entries.filter((lot) => !seen.has(idToText("lot", lot.id)))) {
-      seen.add(idToText("lot", entry.id));
-      entries.push(entry);
-      const { parents, owner } = entry.record;
-      const found = parents.length === 0 ? await getIfReadable(client, foundStock, entry.id) : undefined;
-      if (found === undefined) original.push(entry);
-      else {
-        const counted =
-          queue.length < COUNTED_BATCHES_MAX && (await readWholeBatch(client, owner, found.counted));
-        if (counted) queue.push(counted);
-        else isComplete = false;
-      }
-    }
-    origins.push(...originsOf(original));
-  }
+
+  const { entries, origins, isComplete } = await withCountedBatches(client, batch);
   const oldestFirst = entries.toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
   return {
     entries: entries.length > 0 ? oldestFirst.map((it) => it.id) : [id],
     origins: origins.length > 0 ? distinctIds(origins) : [id],
     isComplete: isComplete && entries.length > 0,
   };
+}
+
+/** The entries and origins of a batch, and of every batch in whose count some of it was found. */
+async function withCountedBatches(client: TaskClient, first: WholeBatch) {
+  const entries: OwnLot[] = [];
+  const origins: Id<"lot">[] = [];
+  const queue = [first];
+  const seen = new Set<string>();
+  let isComplete = true;
+
+  // The loop also visits the batches that it adds.
+  for (const batch of queue) {
+    isComplete &&= batch.isComplete;
+    const original: OwnLot[] = [];
+    for (const entry of batch.entries.filter((lot) => !seen.has(idToText("lot", lot.id)))) {
+      seen.add(idToText("lot", entry.id));
+      entries.push(entry);
+
+      const { parents, owner } = entry.record;
+      const found = parents.length === 0 ? await getIfReadable(client, foundStock, entry.id) : undefined;
+      if (found === undefined) {
+        original.push(entry);
+        continue;
+      }
+
+      const counted =
+        queue.length < COUNTED_BATCHES_MAX && (await readWholeBatch(client, owner, found.counted));
+      if (counted) queue.push(counted);
+      else isComplete = false;
+    }
+    origins.push(...originsOf(original));
+  }
+
+  return { entries, origins, isComplete };
 }

@@ -71,30 +71,17 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
     throw new InputError("a subcontracted step has no customer's order", "Give only one of them.");
   }
   const customerOrder = subcontract === undefined ? input.customerOrder : SUBCONTRACT_PREFIX + subcontract;
+
   await run.submitOnly(async () => {
     const key = { sender: await client.me(), reference };
-    if (
+    const earlier =
       (await getIfReadable(client, shipmentReferences, key)) ??
-      (await findOutsideDelivery(client, reference))
-    ) {
-      throw referenceUsedError(reference);
-    }
+      (await findOutsideDelivery(client, reference));
+    if (earlier) throw referenceUsedError(reference);
+
     const { items: picked, goods } = await pickGoods(client, input, undefined);
-    const items = picked.flatMap((it) =>
-      it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
-    );
-    if (items.length < picked.length) {
-      throw new InputError(
-        "an item that has its own record cannot be delivered outside the network",
-        "Transfer it to a participant instead.",
-      );
-    }
-    if (items.length > DELIVERY_ITEMS_MAX) {
-      throw new InputError(
-        `the goods are in ${items.length} lots`,
-        `Send at most ${DELIVERY_ITEMS_MAX} lots in one delivery.`,
-      );
-    }
+    const items = deliverableLots(picked);
+
     const partner = await partnerNamed(client, to);
     await client.confirm({
       title: `Despatch ${reference} to ${partner.name}`,
@@ -107,6 +94,7 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
         ...partner.notes,
       ],
     });
+
     const delivery = { reference, partner: must(partner.reference, "the partner"), customerOrder, items };
     return [
       ...partner.ops,
@@ -163,6 +151,26 @@ async function lineOf(client: TaskClient, item: DeliveryItem, quantity: number) 
   return { label: `${part} ${number}`.trim(), value: formatMeasurement(quantity, item.unit) };
 }
 
+/** Refuses goods that one delivery to an outside company cannot hold. */
+function deliverableLots(picked: Awaited<ReturnType<typeof pickGoods>>["items"]) {
+  const items = picked.flatMap((it) =>
+    it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
+  );
+  if (items.length < picked.length) {
+    throw new InputError(
+      "an item that has its own record cannot be delivered outside the network",
+      "Transfer it to a participant instead.",
+    );
+  }
+  if (items.length > DELIVERY_ITEMS_MAX) {
+    throw new InputError(
+      `the goods are in ${items.length} lots`,
+      `Send at most ${DELIVERY_ITEMS_MAX} lots in one delivery.`,
+    );
+  }
+  return items;
+}
+
 /** A node lists the serial numbers only of stock, so other pieces than those of an own pattern need their labels. */
 async function deliveredPieces(
   client: TaskClient,
@@ -174,6 +182,7 @@ async function deliveredPieces(
   const known = new Map(
     own?.kind === "pattern" ? listPositions(outside).map((it) => [patternSerial(own, it), it] as const) : [],
   );
+
   const positionOf = async (serial: string) => {
     const label = await resolveBatchLabel(client, serial);
     if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch)) {
@@ -185,6 +194,7 @@ async function deliveredPieces(
       "PIECES_MISMATCH",
     );
   };
+
   const positions: number[] = [];
   for (const serial of expandSerials(serials)) {
     positions.push(known.get(serial) ?? (await positionOf(serial)));
@@ -244,6 +254,7 @@ async function buildReturn(
       "NOT_APPLICABLE",
     );
   }
+
   const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
   const name = await describePartner(client, partner);
   // A supplier's delivery note can have the number of an own despatch, which must not come back by mistake.
@@ -254,21 +265,62 @@ async function buildReturn(
       "REASON_MISSING",
     );
   }
+
+  const arrivals = await returnedArrivals(client, note, input, step, processing);
+
+  const rows = await Promise.all(
+    arrivals.map(async ({ expected, quantity }) => {
+      const goods = await returnedGoods(client, must(note.items[expected.line], "the item"), quantity, input);
+      const line = { label: `Line ${expected.line + 1}`, value: describeExpected(expected, goods.quantity) };
+      return { goods, line };
+    }),
+  );
+  const items = rows.map((it) => it.goods);
+  const rest = input.scrapRest ? scrappedRest(note, items) : [];
+  const writeOffs = rest.map(async ({ item, goods }) => {
+    const { label, value } = await lineOf(client, item, goods.quantity);
+    return { label: "Written off", value: `${value} of ${label}` };
+  });
+
+  await client.confirm({
+    title: input.isReversal
+      ? `Reverse ${note.reference} to ${name}`
+      : `Receive ${note.reference} back from ${name}`,
+    lines: [...rows.map((it) => it.line), ...(await Promise.all(writeOffs))],
+    notes: [
+      ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
+      ...(token ? [CERTIFICATES_LOST] : []),
+      ...(processing ? (await planProcessedBatch(client, items, processing)).notes : []),
+      ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
+    ],
+  });
+
+  const parts = [
+    { items, reason },
+    { items: rest.map((it) => it.goods), reason: SCRAPPED },
+  ];
+  return parts.filter((it) => it.items.length > 0).map((it) => op("delivery.takeBack", it));
+}
+
+/** The lines of a despatch that have come back. It is empty only if the rest is written off. */
+async function returnedArrivals(
+  client: TaskClient,
+  note: OutsideDelivery["note"],
+  input: ReturnInput,
+  step: string | undefined,
+  processing: Processing | undefined,
+) {
   requireOutside(note.items);
   const expected = await expectedBack(client, note);
   const stated = input.lines?.filter((it) => it.quantity?.digits !== 0n);
   const arrivals = await arrivalsOf(client, expected, stated);
+
   if (arrivals.length === 0 && !input.scrapRest) {
-    throw new InputError(
-      "every quantity is zero",
-      `Enter what has arrived${step ? `, or choose "${SCRAP_REST.options.label}"` : ""}.`,
-      "QUANTITY_ZERO",
-      {
-        fix: step
-          ? suggest("shipment.receive", note.reference, { lines: "line 1=0", scrapRest: "true" })
-          : undefined,
-      },
-    );
+    const advice = `Enter what has arrived${step ? `, or choose "${SCRAP_REST.options.label}"` : ""}.`;
+    const fix = step
+      ? suggest("shipment.receive", note.reference, { lines: "line 1=0", scrapRest: "true" })
+      : undefined;
+    throw new InputError("every quantity is zero", advice, "QUANTITY_ZERO", { fix });
   }
   if (arrivals.length === 0 && (processing ?? input.serials) !== undefined) {
     throw new InputError(
@@ -284,35 +336,8 @@ async function buildReturn(
       "AMBIGUOUS",
     );
   }
-  const rows = await Promise.all(
-    arrivals.map(async ({ expected: it, quantity }) => {
-      const goods = await returnedGoods(client, must(note.items[it.line], "the item"), quantity, input);
-      return { goods, line: { label: `Line ${it.line + 1}`, value: describeExpected(it, goods.quantity) } };
-    }),
-  );
-  const items = rows.map((it) => it.goods);
-  const rest = input.scrapRest ? scrappedRest(note, items) : [];
-  const writeOffs = rest.map(async ({ item, goods }) => {
-    const { label, value } = await lineOf(client, item, goods.quantity);
-    return { label: "Written off", value: `${value} of ${label}` };
-  });
-  await client.confirm({
-    title: input.isReversal
-      ? `Reverse ${note.reference} to ${name}`
-      : `Receive ${note.reference} back from ${name}`,
-    lines: [...rows.map((it) => it.line), ...(await Promise.all(writeOffs))],
-    notes: [
-      ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
-      ...(token ? [CERTIFICATES_LOST] : []),
-      ...(processing ? (await planProcessedBatch(client, items, processing)).notes : []),
-      ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
-    ],
-  });
-  const parts = [
-    { items, reason },
-    { items: rest.map((it) => it.goods), reason: SCRAPPED },
-  ];
-  return parts.filter((it) => it.items.length > 0).map((it) => op("delivery.takeBack", it));
+
+  return arrivals;
 }
 
 /** False if the goods have a warning, or if the caller may not release goods, as a warehouse role may not. */
@@ -342,18 +367,21 @@ function processingOf({ note }: OutsideDelivery, { newPart, newBatch }: ReturnIn
 export async function receiveBack(client: TaskClient, run: Run, reference: string, input: ReturnInput) {
   const delivery = await findDelivery(client, reference);
   const processing = processingOf(delivery, input);
+
   const receipt = await run.submit("take back", () => buildReturn(client, delivery, input, processing));
   const events = receipt.eventsOf("delivery.reduced");
   const scrapped = events.filter((it) => input.scrapRest && it.reason === SCRAPPED);
   const goods = events
     .filter((it) => !scrapped.includes(it))
     .map(({ into, quantity }) => ({ lot: into, quantity }));
+
   const lots = processing
     ? [await makeProcessedBatch(client, run, goods, processing)]
     : goods.map((it) => it.lot);
   const isExpected = input.isReversal === true || subcontractOf(delivery.note) !== undefined;
-  const isReleased =
-    processing !== undefined || (isExpected && lots.length > 0 && (await release(client, run, lots)));
+  let isReleased = processing !== undefined;
+  if (!isReleased && isExpected && lots.length > 0) isReleased = await release(client, run, lots);
+
   // This step is the last, because staff may need an approval for it.
   if (scrapped.length > 0) {
     await writeOffScrap(
@@ -362,6 +390,7 @@ export async function receiveBack(client: TaskClient, run: Run, reference: strin
       scrapped.map(({ into, quantity, positions }) => ({ lot: into, quantity, positions })),
     );
   }
+
   return { lots, isReleased };
 }
 

@@ -177,6 +177,7 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
     note.items.filter((it) => isOutstanding(it) || subcontractOf(note) === undefined),
   );
   const subjects = items.map((it) => ({ kind: "lot", id: it.lot }) as const);
+
   // RC-13: a new delivery can wait for its marks after the recall has finished spreading.
   const counts = await client.getMany(recallCounts, subjects);
   const marks = await client.getMany(
@@ -184,9 +185,11 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
     subjects.map((subject) => ({ recall, subject })),
   );
   const marked = new Set(items.filter((_, at) => marks[at] !== undefined).map((it) => bytesToKey(it.lot)));
+
   // RC-18: a lot also has the marks of any source at which the recall waits.
   const mayWait = counts.some((it, at) => marks[at] === undefined && (it?.open ?? 0) >= ISSUER_MARKS_MAX);
   const pending = counts.some((it) => it?.isPending) ? MARKS_PENDING : undefined;
+
   const rows = await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot)));
   return {
     record,

@@ -229,9 +229,11 @@ async function planDespatch(
   const payment = input.price?.amount
     ? `The receiver pays ${await client.money(input.price.amount, input.price.currency)} if it accepts everything.`
     : "Without a purchase order or a price, the receiver owes nothing on the ledger.";
+
   const pallets = await withCodes(client, pack(goods, input), input);
   const packing = { items: goods, pallets };
   checkPackingList(packing, { items: goods, ssccs: pallets.map((it) => it.sscc) });
+
   await client.confirm({
     title: `Despatch ${input.reference} to ${await participantName(client, receiver)}`,
     lines: contentsOf(goods).map((it) => ({
@@ -240,6 +242,7 @@ async function planDespatch(
     })),
     notes: order === undefined ? [payment] : [],
   });
+
   return {
     key: toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES))),
     items,
@@ -261,6 +264,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run,
     throw new InputError("a logger needs a key and limits", "Give both, or neither.");
   }
   if (await findOutsideDelivery(client, reference)) throw referenceUsedError(reference);
+
   const saved = await run.remember("plan", async () =>
     encode(planSchema, await planDespatch(client, input, order, receiver)),
   );
@@ -268,6 +272,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run,
   assert(!isRejection(plan), "a saved plan is valid");
   const { key, items, encoded, price } = plan;
   const packing = decodePackingList(encoded);
+
   const despatch = (packingList?: Id<"file">) =>
     op("shipment.despatch", {
       reference,
@@ -282,10 +287,12 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run,
       logger: logger && limits && { key: logger, limits },
       until: client.after(input.until),
     });
+
   // Without pallets and batches, a packing list would add nothing to the shipment's record.
   if (packing.pallets.length === 0 && packing.items.every((it) => it.batchId === undefined)) {
     return () => despatch();
   }
+
   await client.checkBeforeUpload([despatch()], () => run.isSigned(STEP));
   const file = await storeDocument(client, run, await encryptPackingList(encoded, key), "public");
   return () => despatch(file);

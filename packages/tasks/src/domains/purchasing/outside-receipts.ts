@@ -55,18 +55,21 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
   if (arrivals.length === 0) {
     throw new InputError(`these goods of ${order.reference} have all been received`, "", "WRONG_STATUS");
   }
+
   const notes = delivery.deliveryNote ? [`Delivery note: ${delivery.deliveryNote}.`] : [];
-  for (const it of expected) {
-    const arrived = arrivedOn(it, arrivals);
-    if (arrived < it.open) notes.push(`Still expected: ${describeExpected(it, it.open - arrived)}.`);
+  for (const line of expected) {
+    const arrived = arrivedOn(line, arrivals);
+    if (arrived < line.open) notes.push(`Still expected: ${describeExpected(line, line.open - arrived)}.`);
   }
+
   const rows = await Promise.all(
     arrivals.map(async (it) => ({ ...it, ...(await batchOf(client, it.expected, it, delivery)) })),
   );
   const deliveries = rows.map((it) => ({ line: it.expected.line, quantity: it.quantity, ...it.batch }));
-  const lines = rows.map(({ expected: it, quantity, batch }) => ({
-    label: `Line ${it.line + 1}`,
-    value: describeExpected({ ...it, batch: batch.number }, quantity),
+
+  const lines = rows.map((row) => ({
+    label: `Line ${row.expected.line + 1}`,
+    value: describeExpected({ ...row.expected, batch: row.batch.number }, row.quantity),
   }));
   await client.confirm({
     title: `Receive ${order.reference} from ${await supplierName(client, order)}`,
@@ -85,6 +88,7 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
   if (serials !== undefined && lines.length > 1) {
     throw new InputError("serial numbers must be of one part", "Receive each part separately.");
   }
+
   const partner = await partnerNamed(client, from);
   const rows: FieldsOf<"lot.import">["rows"][number][] = [];
   const received: string[] = [];
@@ -98,6 +102,7 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
       serialsFile: undefined,
     };
     const { unit, quantity, pieces } = await prepareGoods(client, run, goods);
+
     const named = { version, part: await versionTitle(client, version) };
     const { batch, warnings: ofBatch } = await batchOf(client, named, line, delivery);
     warnings.push(...ofBatch);
@@ -113,6 +118,7 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
       isQuarantined: false,
     });
   }
+
   await client.confirm({
     title: `Receive goods from ${partner.name}`,
     lines: received.map((value, at) => ({ label: `Line ${at + 1}`, value })),

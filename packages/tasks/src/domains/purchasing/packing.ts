@@ -83,20 +83,22 @@ export function serialFinder(goods: readonly Goods[]): (text: string) => Content
   const finders = goods.map(pieceFinder);
   let count = 0;
   const find = (serial: string): Content => {
-    if (++count > NAMED_SERIALS_MAX) {
+    count += 1;
+    if (count > NAMED_SERIALS_MAX) {
       throw new InputError(
         `got more than ${NAMED_SERIALS_MAX} serial numbers`,
         "Use quantities for the rest.",
       );
     }
+
     const label = /piece1\w+/i.exec(serial)?.[0];
     const token = label === undefined ? undefined : parseToken(label.toLowerCase());
     const [found, ...others] = finders.flatMap((finder, item) => {
       const position = finder(serial, token);
-      return position === undefined
-        ? []
-        : [{ item, quantity: 1, positions: goods[item]?.positions && toPositions([position]) }];
+      if (position === undefined) return [];
+      return [{ item, quantity: 1, positions: goods[item]?.positions && toPositions([position]) }];
     });
+
     if (others.length > 0) {
       throw new InputError(
         `several items have the serial number ${serial}`,
@@ -275,13 +277,15 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
   const findSerials = serialFinder(goods);
   const unpacked = new UnpackedGoods(goods);
   const take = ({ pallet, case: box = "", part, quantity, serial }: PackingRow) => {
-    if (!pallet || !(serial || (part && quantity))) throw new Error("a value is missing");
+    const namesGoods = serial || (part && quantity);
+    if (!pallet || !namesGoods) throw new Error("a value is missing");
     for (const name of [pallet, box]) codeOf(name);
     const contents = serial
       ? unpacked.takePieces(findSerials(serial))
       : unpacked.takePart(part ?? "", quantity ?? "");
     return { pallet, box, contents };
   };
+
   const packed = rows.map((row, at) => {
     try {
       return take(row);
@@ -289,6 +293,7 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
       throw fileError(`row ${row.line ?? at + 2} of the packing file`, error);
     }
   });
+
   const left = unpacked.rest();
   if (left[0] !== undefined) {
     throw new InputError(
@@ -296,14 +301,26 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
       "Add a row, or despatch less.",
     );
   }
-  const packageOf = ([name, own]: [string, typeof packed]) => ({
+
+  const pallets = groupIntoPallets(packed);
+  checkPackageCounts(pallets.length, pallets.flatMap((it) => it.cases).length);
+  return pallets;
+}
+
+interface PackedRow {
+  readonly pallet: string;
+  /** Empty for goods that are in no case. */
+  readonly box: string;
+  readonly contents: readonly Content[];
+}
+
+function groupIntoPallets(packed: readonly PackedRow[]): Pallet[] {
+  const packageOf = ([name, own]: [string, readonly PackedRow[]]) => ({
     sscc: codeOf(name),
     contents: mergeContents(own.flatMap((it) => it.contents)),
   });
-  const pallets = [...Map.groupBy(packed, (it) => it.pallet)].map(([name, own]) => ({
+  return [...Map.groupBy(packed, (it) => it.pallet)].map(([name, own]) => ({
     ...packageOf([name, own]),
     cases: [...Map.groupBy(own, (it) => it.box)].filter(([box]) => box !== "").map(packageOf),
   }));
-  checkPackageCounts(pallets.length, pallets.flatMap((it) => it.cases).length);
-  return pallets;
 }

@@ -237,10 +237,10 @@ class Picker {
     const { client } = this;
     const covered = await this.openLots(named);
     const isMarked = await Promise.all(covered.map((it) => isLotMarked(client, it.id)));
-    const stock = covered
-      .filter((_, at) => !(isMarked[at] && isMarked.includes(false)))
-      .map((it) => this.stockOf(it));
+    const hasUnmarked = isMarked.includes(false);
+    const stock = covered.filter((_, at) => !(isMarked[at] && hasUnmarked)).map((it) => this.stockOf(it));
     await requireSameSteps(client, stock);
+
     const { record } = must(stock[0], "a lot");
     const free = stock.reduce((sum, it) => sum + it.free, 0);
     let missing = named.quantity
@@ -253,6 +253,7 @@ class Picker {
         "QUANTITY_EXCEEDED",
       );
     }
+
     for (const it of stock) {
       const taken = Math.min(it.free, missing);
       await this.take(it, taken);
@@ -313,15 +314,12 @@ class Picker {
       version !== undefined && versions.get(id)?.some((it) => equalBytes(it, version)) === true;
     const isRequested = (lot: Lot) => parts.some(({ id }) => isOf(lot, id));
     const found = await findOpenLots(client, isRequested);
+
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
       let missing = quantity ? quantityIn(quantity, unit) : Number.POSITIVE_INFINITY;
-      // Among equally old goods, a lot of the right size needs no split. It is often that of a reversed despatch.
-      const fits = (it: Lot) => Number(it.left === missing);
-      const usable = found.toSorted(
-        ({ record: a }, { record: b }) =>
-          byExpiryThenAge(a, b) || fits(b) - fits(a) || Number(a.registeredAt - b.registeredAt),
-      );
+      const usable = inPickingOrder(found, missing);
+
       const candidates: Stock[] = [];
       for (const lot of usable) {
         const isWanted = quantity !== undefined || this.openQuantity(lot.record.version) > 0;
@@ -329,6 +327,7 @@ class Picker {
         if (!(await isLotMarked(client, lot.id))) candidates.push(this.stockOf(lot));
       }
       await requireSameSteps(client, candidates);
+
       for (const stock of candidates) {
         const wanted = quantity ? missing : this.openQuantity(stock.record.version);
         const taken = Math.min(stock.free, wanted);
@@ -336,9 +335,11 @@ class Picker {
         missing -= taken;
       }
       if (quantity === undefined || missing === 0) continue;
+
       const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`;
       throw await shortageError(client, problem, await findOwnLots(client, (it) => isOf(it, id)));
     }
+
     if (this.items.length === 0) {
       throw await shortageError(
         client,
@@ -377,13 +378,12 @@ class Picker {
         "Split the shipment.",
       );
     }
+
     if (this.lines === undefined) return { line: undefined, quantity: Quantity.of(wanted) };
     const open = this.openLines(version) ?? [];
-    const next =
-      open[0] ??
-      this.lines.find(
-        (it) => it.open + it.tolerance > 0 && version !== undefined && equalBytes(it.version, version),
-      );
+    const hasToleranceLeft = (line: (typeof open)[number]) =>
+      line.open + line.tolerance > 0 && version !== undefined && equalBytes(line.version, version);
+    const next = open[0] ?? this.lines.find(hasToleranceLeft);
     if (next === undefined) {
       throw new InputError(
         `the order has no open line for ${formatMeasurement(wanted, unit)} of these goods`,
@@ -391,8 +391,10 @@ class Picker {
         "LINE_EXCEEDED",
       );
     }
+
     // DV-7: a tolerance is used only once no other line needs the goods.
-    const quantity = Quantity.of(Math.min(wanted, next.open + (open.length > 1 ? 0 : next.tolerance)));
+    const tolerance = open.length > 1 ? 0 : next.tolerance;
+    const quantity = Quantity.of(Math.min(wanted, next.open + tolerance));
     next.open -= quantity;
     return { line: next.line, quantity };
   }
@@ -425,6 +427,15 @@ class Picker {
   }
 }
 
+/** Among equally old goods, a lot of the right size needs no split. It is often that of a reversed despatch. */
+function inPickingOrder(found: Awaited<ReturnType<typeof findOpenLots>>, wanted: number) {
+  const fits = (lot: Lot) => Number(lot.left === wanted);
+  return found.toSorted(
+    ({ record: a }, { record: b }) =>
+      byExpiryThenAge(a, b) || fits(b) - fits(a) || Number(a.registeredAt - b.registeredAt),
+  );
+}
+
 /** With an order and no selection, picks everything that the order still needs and that is in stock. */
 export async function pickGoods(
   client: TaskClient,
@@ -432,21 +443,27 @@ export async function pickGoods(
   order: PurchaseOrder | undefined,
 ): Promise<Pick<Picker, "items" | "goods">> {
   const { parts = [], lots: named = [], units: unitIds = [], serials } = selection;
-  if (serials !== undefined && (named.length > 1 || named[0]?.quantity !== undefined || parts.length > 0)) {
+  const namesOnlyBatch = named.length <= 1 && named[0]?.quantity === undefined && parts.length === 0;
+  if (serials !== undefined && !namesOnlyBatch) {
     throw new InputError(
       "serial numbers must be of one batch",
       "Name at most one batch, without a quantity, and no parts.",
     );
   }
+
   const picker = new Picker(client, order);
   for (const id of unitIds) await picker.addUnit(id);
-  if (serials !== undefined) await picker.addSerials(serials, named[0]);
-  else for (const lot of named) await picker.addLot(lot);
+  if (serials !== undefined) {
+    await picker.addSerials(serials, named[0]);
+  } else {
+    for (const lot of named) await picker.addLot(lot);
+  }
   if (parts.length > 0) {
     await picker.addParts(parts);
   } else if (order !== undefined && picker.items.length === 0) {
     await picker.addParts(order.lines.map((it) => ({ id: it.version })));
   }
+
   if (picker.items.length > 0) return picker;
   throw new InputError(
     "there is nothing to despatch",

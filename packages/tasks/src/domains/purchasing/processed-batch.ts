@@ -95,15 +95,8 @@ async function defaultNumber(client: TaskClient, stock: readonly Lot[], referenc
 /** Call it before the goods are taken back, so that bad input changes nothing. */
 export async function planProcessedBatch(client: TaskClient, goods: LotQuantities, input: Processing) {
   await requireProductionRights(client);
-  for (const { lot } of goods) {
-    if (await isLotMarked(client, lot)) {
-      throw new InputError(
-        "the goods have a warning",
-        `${KEEP_BATCH}. They then enter quarantine.`,
-        "LOT_RECALLED",
-      );
-    }
-  }
+  await requireUnmarked(client, goods);
+
   const stock = await Promise.all(goods.map((it) => client.require(lots, it.lot)));
   const { version, part, unit, isSamePart } = await processedPart(client, stock, input.newPart);
   const isSerialised = stock.every((it) => it.positions !== undefined);
@@ -115,6 +108,7 @@ export async function planProcessedBatch(client: TaskClient, goods: LotQuantitie
       "PIECES_MISMATCH",
     );
   }
+
   const quantity = Quantity.of(totalOf(goods));
   const isInBill = await meetsBill(client, version, quantity, goods);
   if (!isInBill && !isSamePart) {
@@ -124,23 +118,35 @@ export async function planProcessedBatch(client: TaskClient, goods: LotQuantitie
       "MATERIAL_MISMATCH",
     );
   }
+
   const number = input.newBatch ?? (await defaultNumber(client, stock, input.reference));
   await requireNewNumber(client, version, number);
+
   // BM-1: a part's bill cannot list the part itself.
   const deviation = isInBill ? undefined : `Subcontracted step: ${input.step}`;
   const bestBefore = stock.toSorted(byExpiryThenAge)[0]?.bestBefore;
-  return {
-    output: { version, quantity, number, bestBefore, deviation },
-    isSerialised,
-    notes: [
-      `The goods become ${formatMeasurement(quantity, unit)} of ${part}, batch ${number}. That batch starts without certificates or a verdict.`,
-      ...(isInBill
-        ? []
-        : [
-            `It shows a deviation from the bill of ${part}, so you cannot have it certified. Another part avoids that.`,
-          ]),
-    ],
-  };
+
+  const notes = [
+    `The goods become ${formatMeasurement(quantity, unit)} of ${part}, batch ${number}. That batch starts without certificates or a verdict.`,
+  ];
+  if (!isInBill) {
+    notes.push(
+      `It shows a deviation from the bill of ${part}, so you cannot have it certified. Another part avoids that.`,
+    );
+  }
+  return { output: { version, quantity, number, bestBefore, deviation }, isSerialised, notes };
+}
+
+async function requireUnmarked(client: TaskClient, goods: LotQuantities): Promise<void> {
+  for (const { lot } of goods) {
+    if (await isLotMarked(client, lot)) {
+      throw new InputError(
+        "the goods have a warning",
+        `${KEEP_BATCH}. They then enter quarantine.`,
+        "LOT_RECALLED",
+      );
+    }
+  }
 }
 
 async function movedPieces(client: TaskClient, run: Run, goods: LotQuantities) {

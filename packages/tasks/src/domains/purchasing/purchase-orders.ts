@@ -142,8 +142,9 @@ export const createPurchase = task({
   },
   async execute(client, input, run) {
     const { reference } = input;
-    const [supplier, outsideSupplier] =
-      typeof input.supplier === "string" ? [undefined, input.supplier] : [input.supplier, undefined];
+    const supplier = typeof input.supplier === "string" ? undefined : input.supplier;
+    const outsideSupplier = typeof input.supplier === "string" ? input.supplier : undefined;
+
     const terms = { period: input.paymentPeriod, lateInterest: DEFAULT_LATE_INTEREST };
     const payment = input.payment === "invoice" ? { kind: input.payment, terms } : { kind: input.payment };
     const { code: currency } = await (payment.kind === "outside"
@@ -156,6 +157,7 @@ export const createPurchase = task({
       dueAt: client.after(due),
       toleranceBps: input.tolerance,
     }));
+
     const partner = await partnerNamed(client, outsideSupplier);
     const name = supplier ? await participantName(client, supplier) : partner.name;
     const draft = {
@@ -166,7 +168,8 @@ export const createPurchase = task({
       notes: partner.notes,
     };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
-    const receipt = await submitDraft(client, run, draft, hiding, (it) => [
+
+    const receipt = await submitDraft(client, run, draft, hiding, (priced) => [
       ...partner.ops,
       op("purchase.create", {
         reference,
@@ -174,8 +177,8 @@ export const createPurchase = task({
         outsideSupplier: partner.reference,
         currency,
         payment,
-        hiddenPrices: it.hiddenPrices,
-        lines: it.lines.map((line) => ({ ...line, received: Quantity.of(0) })),
+        hiddenPrices: priced.hiddenPrices,
+        lines: priced.lines.map((line) => ({ ...line, received: Quantity.of(0) })),
       }),
     ]);
     return { purchase: receipt.event("purchase.created").purchase };

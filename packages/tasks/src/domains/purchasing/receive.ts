@@ -73,9 +73,11 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
   const { client } = context;
   if (isSscc(ssccIn(text) ?? "")) return idToText("ship", (await findShipmentByScan(client, text)).id);
   if (text.startsWith("ship1")) return idToText("ship", (await resolve(client, shipments, text)).id);
+
   const me = await client.me();
   const sent = await findOutsideDelivery(client, text);
   if (sent && (await context.valueOf(REASON)) !== undefined) return OWN_DESPATCH;
+
   const findShipment = async (where: (it: Shipment) => boolean) =>
     text.startsWith("pord1")
       ? undefined
@@ -87,6 +89,7 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
     .catch(unlessNotFound)
     .catch(ignoreDenial);
   const open = order && isPurchaseOpen(order.record) ? order : undefined;
+
   if (incoming && open?.record.outsideSupplier) {
     throw new InputError(
       `a shipment and an order are both named ${JSON.stringify(text)}`,
@@ -95,11 +98,13 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
     );
   }
   if (!incoming && !open && sent) return OWN_DESPATCH;
+
   // The task explains why a shipment or an order that has ended cannot be received.
   const shipment = incoming ?? (open ? undefined : await findShipment(() => true));
   if (shipment) return idToText("ship", shipment.id);
   if (order?.record.outsideSupplier) return idToText("pord", order.id);
   if (order) return idToText("ship", await shipmentOfOrder(client, order.id));
+
   throw new InputError(
     `no shipment or purchase order matches ${JSON.stringify(text)}`,
     "Check the number. For goods that you have not ordered, leave it out and name the supplier.",
@@ -214,10 +219,12 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
       "goods that are not from an outside subcontractor",
     );
   }
+
   if (source instanceof Uint8Array) return await receiveFromMember(client, run, input, async () => source);
   if (from instanceof Uint8Array) {
     return await receiveFromMember(client, run, input, () => shipmentFrom(client, from));
   }
+
   refuseFields(
     FIELDS,
     input,
@@ -225,16 +232,8 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
     "goods from outside the network",
     "Enter only the goods that you accept.",
   );
-  if (typeof source === "string") {
-    refuseNewBatch(input, "goods that come back");
-    const back = await receiveBack(client, run, source, input);
-    if (back.lots.length === 0) return { lots: [], message: `Wrote off the rest of ${source}.` };
-    const { lots, message } =
-      (input.newPart ?? input.newBatch) === undefined
-        ? { lots: back.lots, message: `Received the goods of ${source}. ${describeReturn(back)}` }
-        : await addedToStock(client, back.lots);
-    return { lots, message: input.scrapRest ? `${message} The rest is written off.` : message };
-  }
+  if (typeof source === "string") return await receiveOwnDespatch(client, run, source, input);
+
   refuseFields(FIELDS, input, ["reason"], "goods from a supplier");
   if (source === undefined) {
     refuseFields(FIELDS, input, ["deliveryNote"], "goods without an order");
@@ -244,12 +243,32 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
       receipt.eventsOf("batch.made").map((it) => it.lot),
     );
   }
+
   refuseFields(FIELDS, input, ["serials"], "an outside order");
   const receipt = await run.submitOnly(() => buildOrderReceipt(client, source.purchase, input));
   return await addedToStock(
     client,
     receipt.eventsOf("purchase.received").map((it) => it.lot),
   );
+}
+
+/** Receives goods that come back from an outside customer or subcontractor. */
+async function receiveOwnDespatch(
+  client: TaskClient,
+  run: Run,
+  reference: string,
+  input: ReceiptInput,
+): Promise<Received> {
+  refuseNewBatch(input, "goods that come back");
+
+  const back = await receiveBack(client, run, reference, input);
+  if (back.lots.length === 0) return { lots: [], message: `Wrote off the rest of ${reference}.` };
+
+  const isNewBatch = (input.newPart ?? input.newBatch) !== undefined;
+  const { lots, message } = isNewBatch
+    ? await addedToStock(client, back.lots)
+    : { lots: back.lots, message: `Received the goods of ${reference}. ${describeReturn(back)}` };
+  return { lots, message: input.scrapRest ? `${message} The rest is written off.` : message };
 }
 
 export const receiveShipment = task({

@@ -68,32 +68,34 @@ export async function pickAdjustedGoods(
   const isSender = equalBytes(shipment.sender, await client.me());
   const chosen = input.lot && [{ id: input.lot, record: await client.require(lots, input.lot) }];
   const own = chosen ?? (await findMine(client, lots, (it, me) => equalBytes(it.owner, me)));
+
   const items: AdjustedGoods[] = [];
   const lines: SummaryLine[] = [];
-  for (const { item, description: label, unit, ...wanted } of await namedGoods(
-    client,
-    shipment,
-    input.goods,
-  )) {
+  const named = await namedGoods(client, shipment, input.goods);
+  for (const { item, description: label, unit, ...wanted } of named) {
     const { goods, receipt } = must(shipment.items[item], "the item");
     if (goods.kind === "unit") {
       items.push({ item, lot: undefined, quantity: wanted.quantity });
       lines.push({ label, value: shortId("unit", goods.id) });
       continue;
     }
+
     const delivered = isSender ? goods.id : receipt?.lot;
     let missing: number = wanted.quantity;
-    for (const { id: lot, record } of chosen ?? (delivered ? stockFrom(own, delivered) : [])) {
+    const sources = chosen ?? (delivered ? stockFrom(own, delivered) : []);
+    for (const { id: lot, record } of sources) {
       const positions = wanted.positions && commonPositions(wanted.positions, record.positions);
       const taken = items.reduce((sum, it) => sum + (it.lot && equalBytes(it.lot, lot) ? it.quantity : 0), 0);
       const quantity = positions
         ? countPositions(positions)
         : Math.min(missing, record.left - record.reserved - taken);
       if (quantity <= 0) continue;
+
       missing -= quantity;
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });
       lines.push({ label, value: `${formatMeasurement(quantity, unit)} from ${shortId("lot", lot)}` });
     }
+
     if (missing > 0 && wanted.positions) {
       throw new InputError(
         `your lots of ${label} from ${shipment.reference} no longer hold ${missing} of the named pieces`,
@@ -109,5 +111,6 @@ export async function pickAdjustedGoods(
       );
     }
   }
+
   return { items, lines };
 }

@@ -94,6 +94,7 @@ async function buildAdjustment(
   const { shipment, reference, reason } = input;
   const original = await client.require(shipments, shipment);
   const { items: goods, lines } = await pickAdjustedGoods(client, original, input);
+
   const charge = purpose === "raise" ? undefined : await readAccount(client, shipment);
   const total = input.credit === undefined ? undefined : await parseCredit(client, charge, input.credit);
   const credits =
@@ -102,13 +103,16 @@ async function buildAdjustment(
       ? await readProposedCredits(client, shipment, charge, goods)
       : divideCredit(charge, goods, total));
   const items = goods.map((it, at) => ({ ...it, credit: credits?.[at] }));
+
   const terms = { shipment, purpose, reason, reopens: input.replace };
   const summary = await adjustmentSummary(client, terms, items);
+  const recipient = purpose === "raise" ? original.receiver : original.sender;
   await client.confirm({
-    title: `Send ${reference} to ${await participantName(client, purpose === "raise" ? original.receiver : original.sender)}`,
+    title: `Send ${reference} to ${await participantName(client, recipient)}`,
     lines: [...lines, ...summary],
     notes: ["The goods cannot be used meanwhile. Any that are not accepted stay yours, in quarantine."],
   });
+
   return () => op("shipment.adjust", { ...terms, reference, items, until: client.after(input.until) });
 }
 
@@ -192,6 +196,7 @@ async function creditBasis(
       "WRONG_STATUS",
     );
   }
+
   const amount = text === undefined ? undefined : await parseCredit(client, charge, text);
   if (goods === undefined) {
     if (amount === undefined) {
@@ -199,6 +204,7 @@ async function creditBasis(
     }
     return { basis: { kind: "price", amount } as const, lines: await creditSummary(client, id, [], amount) };
   }
+
   const named = await namedGoods(client, shipment, goods);
   const credits =
     amount === undefined

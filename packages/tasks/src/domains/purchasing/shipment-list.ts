@@ -109,17 +109,20 @@ function outsideReceipts(client: TaskClient, me: Id<"acct">, partners: PartnerLi
   const { role, status = "RECEIVED", since, until } = filter;
   return async (after) => {
     if (role === "sender" || status !== "RECEIVED") return NOTHING;
+
     const query = { party: me, roles: ["maker"], since, until, after, limit: SOURCE_PAGE_ROWS };
     const { items, next } = await client.api.search(lots, query);
     const ids = items.flatMap(({ id, record: { batch } }) => (batch && equalBytes(batch, id) ? [id] : []));
     const details = (await client.getMany(batchDetails, ids).catch(ignoreDenial)) ?? [];
     const bought = ids.filter((_, at) => details[at]?.supplier !== undefined);
     const records = await client.getMany(batches, bought);
+
     const entries = items.map(
       ({ id, record: { version, unit, registered, reversed = 0, registeredAt: at } }) => {
         const supplier = details[ids.indexOf(id)]?.supplier;
         const batch = records[bought.indexOf(id)];
         if (supplier === undefined || batch === undefined || batch.isReversed) return { at };
+
         const row = {
           id: idToText("lot", id),
           reference: batch.number ? `Batch ${batch.number}` : "No batch number",

@@ -318,36 +318,46 @@ function requireNoObjections({ shipment, acknowledgeWarnings }: ReceiptInput, ob
 /** Adds what the stated lines and scans leave out, and replaces the receiver's own part numbers. */
 async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shipment, packing: Packing) {
   const expected = expectedInShipment(shipment, packing);
-  const inSendersTerms = async (text: string) => {
-    const [, name, amount] = /^(?!https?:|\d{18})(.+)(=.+)$/s.exec(text) ?? [];
-    if (name === undefined || contentsNamed(packing.goods, contentsOf(packing.goods), name).length > 0) {
-      return text;
-    }
-    const [own] = await linesOfOwnPart(client, expected, name);
-    return own === undefined ? text : own.part + amount;
-  };
   const translate = async (texts: readonly string[] = []) => {
     const translated: string[] = [];
-    for (const it of texts) translated.push(await inSendersTerms(it));
+    for (const text of texts) translated.push(await inSendersTerms(client, packing, expected, text));
     return translated;
   };
+
   if (input.lines !== undefined && (input.missing ?? input.scans) !== undefined) {
     throw new InputError(
       "the receipt states both what arrived and what is missing",
       "Give only one of them.",
     );
   }
+
   const arrivals = await arrivalsOf(client, expected, input.lines);
   requireAtMostSent(expected, arrivals);
   const short = expected.flatMap((it) => {
     const missing = it.open - arrivedOn(it, arrivals);
     return missing > 0 ? [`${it.line + 1}=${formatMeasurement(missing, it.unit)}`] : [];
   });
+
   return {
     missing: [...short, ...(await translate(input.missing)), ...unscannedPallets(shipment, input.scans)],
     damaged: await translate(input.damaged),
     rejected: await translate(input.rejected),
   };
+}
+
+/** Replaces the receiver's own part number in PART=QUANTITY. Any other text is returned unchanged. */
+async function inSendersTerms(
+  client: TaskClient,
+  { goods }: Packing,
+  expected: ReturnType<typeof expectedInShipment>,
+  text: string,
+) {
+  const [, name, amount] = /^(?!https?:|\d{18})(.+)(=.+)$/s.exec(text) ?? [];
+  if (name === undefined) return text;
+  if (contentsNamed(goods, contentsOf(goods), name).length > 0) return text;
+
+  const [own] = await linesOfOwnPart(client, expected, name);
+  return own === undefined ? text : own.part + amount;
 }
 
 /** The suggested request names only the shipment, so it would also accept the goods that are missing or damaged. */
@@ -364,6 +374,49 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
   const packing = await readPacking(client, shipment);
   if (packing.problem !== undefined) client.warn(packing.problem);
   const found = differencesOf(packing, await findingsOf(client, input, shipment, packing));
+
+  const { lines, accepted } = acceptedItems(shipment, packing, found);
+
+  const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);
+  const checkWarnings = async () => {
+    requireNoObjections(input, terms.objections);
+    return await acknowledgeItems(client, input, shipment, accepted);
+  };
+  const marks = await (found.length === 0 ? checkWarnings() : checkWarnings().catch(withoutRetry));
+  const hasMarks = marks.some((it) => it !== undefined);
+  const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
+    const difference = found.find((it) => it.item === item);
+    if ((difference ?? acknowledged) === undefined) return [];
+    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
+  });
+
+  lines.push(...terms.lines);
+  if (shipment.order !== undefined) {
+    lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
+  }
+  await client.confirm({
+    title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
+    lines,
+    notes: [
+      ...terms.objections,
+      ...(await shipmentWarnings(client, shipment)),
+      ...(hasMarks
+        ? ["After a breach or a batch's failure, lots stay in quarantine until you release them."]
+        : []),
+      "A shipment is received only once.",
+    ],
+    // An acknowledgement must not cover a warning that arrived after the caller looked.
+    // The id fixes a price and the terms of an adjustment, but not the earlier credits.
+    ...((terms.lines.length > 0 || hasMarks) && {
+      terms: termsDigest(input.shipment, marks.join(), terms.fields.credited),
+    }),
+  });
+
+  return op("shipment.receive", { shipment: input.shipment, differences, ...terms.fields });
+}
+
+/** The accepted quantity of each item, and its line in the confirmation. */
+function acceptedItems(shipment: Shipment, packing: Packing, found: readonly ReceiptDifference[]) {
   const lines: SummaryLine[] = [];
   const accepted: number[] = [];
   for (const [item, { quantity: sent, unit }] of shipment.items.entries()) {
@@ -376,37 +429,5 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
     });
     accepted.push(quantity);
   }
-  const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);
-  const checkWarnings = async () => {
-    requireNoObjections(input, terms.objections);
-    return await acknowledgeItems(client, input, shipment, accepted);
-  };
-  const marks = await (found.length === 0 ? checkWarnings() : checkWarnings().catch(withoutRetry));
-  const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
-    const difference = found.find((it) => it.item === item);
-    if ((difference ?? acknowledged) === undefined) return [];
-    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
-  });
-  lines.push(...terms.lines);
-  if (shipment.order !== undefined) {
-    lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
-  }
-  await client.confirm({
-    title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
-    lines,
-    notes: [
-      ...terms.objections,
-      ...(await shipmentWarnings(client, shipment)),
-      ...(marks.some((it) => it !== undefined)
-        ? ["After a breach or a batch's failure, lots stay in quarantine until you release them."]
-        : []),
-      "A shipment is received only once.",
-    ],
-    // An acknowledgement must not cover a warning that arrived after the caller looked.
-    // The id fixes a price and the terms of an adjustment, but not the earlier credits.
-    ...((terms.lines.length > 0 || marks.some((it) => it !== undefined)) && {
-      terms: termsDigest(input.shipment, marks.join(), terms.fields.credited),
-    }),
-  });
-  return op("shipment.receive", { shipment: input.shipment, differences, ...terms.fields });
+  return { lines, accepted };
 }

@@ -270,18 +270,32 @@ async function planRecalls(
       "NOT_YOURS",
     );
   }
+
   const notes = [await describeCustomers(chain)];
   if (resold.length > 0) {
+    const customers = [...new Set(resold.map((it) => it.customer))];
     notes.push(
-      `Your recall does not reach the goods that you resold to ${await listOf([...new Set(resold.map((it) => it.customer))], (it) => it.name)}. Ask your supplier to recall them.`,
+      `Your recall does not reach the goods that you resold to ${await listOf(customers, (it) => it.name)}. Ask your supplier to recall them.`,
     );
   }
   if ((await findNamesakes(client, chain)).length > 0) notes.push(NAMESAKE);
+
   const others = sources.filter((it) => !chain.roots.includes(it));
   // One recall of a batch's origin reaches all its deliveries. One for each would mark the goods several times.
   const origins = others.length < sources.length ? chain.origins : undefined;
-  const ids = [...(origins ?? []), ...(origins ? others : sources).map((it) => it.key)];
+  const recalledSingly = origins ? others : sources;
+  const ids = [...(origins ?? []), ...recalledSingly.map((it) => it.key)];
   return { ids, stock: usableLots(impact), notes };
+}
+
+/** The sources to recall, grouped by the step that opens their recalls. */
+function recallSteps(plan: Plan): readonly (readonly RecallSource[])[] {
+  const single = idsOf("lot", plan.ids).map((id) => ({ kind: "lot", id }) as const);
+  return [
+    ...batchesOf(single, STEP_RECALLS_MAX),
+    ...batchesOf(idsOf("job", plan.ids), RECALL_JOBS_MAX).map((ids) => [{ kind: "jobs", ids } as const]),
+    ...batchesOf(idsOf("unit", plan.ids), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
+  ];
 }
 
 /** Unlike a quarantine, a wrong recall is public and reaches customers. */
@@ -348,37 +362,40 @@ export const recallAffected = task({
       (impact, chain) => planRecalls(client, impact, chain),
       input.unproven ? undefined : requireProof,
     );
-    const single = idsOf("lot", plan.ids).map((id) => ({ kind: "lot", id }) as const);
-    const steps: readonly (readonly RecallSource[])[] = [
-      ...batchesOf(single, STEP_RECALLS_MAX),
-      ...batchesOf(idsOf("job", plan.ids), RECALL_JOBS_MAX).map((ids) => [{ kind: "jobs", ids } as const]),
-      ...batchesOf(idsOf("unit", plan.ids), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
-    ];
+
+    const steps = recallSteps(plan);
     const all = steps.flat();
+    const confirm = async () => {
+      await client.confirm({
+        title: `Open ${counted(all.length, "recall")}`,
+        lines: [{ label: "Recalls", value: await describeSources(client, all) }],
+        notes: [
+          ...(await duplicateNotes(client, all)),
+          ...plan.notes,
+          OWN_STOCK_NOTE,
+          input.unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
+          `Your name and the reason are public. Every affected passport will say: ${reason}`,
+        ],
+      });
+    };
+
     const opened: Id<"rcll">[] = [];
     const openStep = async (at: number, sources: readonly RecallSource[]) => {
       const receipt = await run.submit(`recalls ${at}`, async () => {
-        if (at === 0) {
-          await client.confirm({
-            title: `Open ${counted(all.length, "recall")}`,
-            lines: [{ label: "Recalls", value: await describeSources(client, all) }],
-            notes: [
-              ...(await duplicateNotes(client, all)),
-              ...plan.notes,
-              OWN_STOCK_NOTE,
-              input.unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
-              `Your name and the reason are public. Every affected passport will say: ${reason}`,
-            ],
-          });
-        }
+        if (at === 0) await confirm();
         return sources.map((source) =>
           op("recall.open", { source, reason, notice: undefined, certificates: [] }),
         );
       });
+
       const added = receipt.eventsOf("recall.opened").map((it) => it.recall);
       opened.push(...added);
-      for (const recall of added) if (await waitForSpread(client, recall)) break;
+      for (const recall of added) {
+        const isSpreading = await waitForSpread(client, recall);
+        if (isSpreading) break;
+      }
     };
+
     try {
       for (const [at, sources] of steps.entries()) await openStep(at, sources);
     } finally {
@@ -389,6 +406,7 @@ export const recallAffected = task({
         );
       }
     }
+
     const quarantined = await quarantineOwnStock(client, run, opened, idsOf("lot", plan.stock));
     return { recalls: opened, notes: [...quarantineReport(quarantined), ...plan.notes] };
   },

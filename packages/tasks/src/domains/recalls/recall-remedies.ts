@@ -132,6 +132,7 @@ export const offerRemedy = task({
     if (remedy.kind !== "refund" && named?.length !== 1) {
       throw new InputError("name one recalled unit", "Only a refund can cover several.");
     }
+
     let others: readonly string[] = [];
     const count = await submitForUnits(client, run, {
       async find() {

@@ -163,6 +163,7 @@ function sourceOf({
       "Give a lot, a part, a design, a job, a machine or units.",
     );
   }
+
   if (lot !== undefined) return { kind: "lot", id: lot };
   if (part !== undefined) return { kind: "version", id: part };
   if (design !== undefined) return { kind: "version", id: design };
@@ -171,6 +172,7 @@ function sourceOf({
     if (from !== undefined && to !== undefined) return { kind: "machine", id: machine, from, to };
     throw new InputError("the recall of a machine's output needs a period", "Give its start and its end.");
   }
+
   const ids = distinctIds(units ?? []);
   if (ids.length <= RECALL_UNITS_MAX) return { kind: "units", ids };
   throw new InputError(
@@ -239,12 +241,14 @@ export const createRecall = task({
     const named = sourceOf(input);
     const { reason, certificates: own = [] } = input;
     requireRecallReason(reason);
+
     // A certificate gives authority over only its own subject.
     const isWholeBatch = named.kind === "lot" && !input.isSingleLot && own.length === 0;
     const sources: readonly RecallSource[] = isWholeBatch
       ? (await originsToRecall(client, named.id)).map((id) => ({ kind: "lot", id }))
       : [named];
     const source = must(sources[0], "a source");
+
     const receipt = await run.submit("create", async () => {
       const notes = [`The passport of every affected unit will say: ${reason}`, OWN_STOCK_NOTE];
       if (input.isSingleLot) notes.push("This covers only one lot, and not the rest of its batch.");
@@ -256,9 +260,13 @@ export const createRecall = task({
       const notice = input.notice && (await documentDigest(input.notice));
       return sources.map((it) => op("recall.open", { source: it, reason, notice, certificates: own }));
     });
+
     const opened = receipt.eventsOf("recall.opened").map((it) => it.recall);
     let isSpreading = false;
-    for (const it of opened) isSpreading ||= await waitForSpread(client, it);
+    for (const recall of opened) {
+      isSpreading = await waitForSpread(client, recall);
+      if (isSpreading) break;
+    }
     const quarantined = await quarantineOwnStock(client, run, opened);
     return { recall: must(opened[0], "an opened recall"), source, isSpreading, quarantined };
   },

@@ -18,14 +18,16 @@ export async function readRecovery(client: TaskClient, id: Id<"rcll">) {
     withinRateLimit(() => api.call(listRecalledSales, { id, seller, signal, ...page })),
   );
   const partners = items.some((it) => it.outsideCustomer) ? await PartnerList.read(client) : undefined;
-  const groups = Map.groupBy(items, (it) =>
+
+  const groups = Map.groupBy(items, (sale) =>
     JSON.stringify([
-      (it.customer ?? it.outsideCustomer)?.join(),
-      it.isAtSubcontractor,
-      it.version?.join() ?? it.material,
-      it.unit,
+      (sale.customer ?? sale.outsideCustomer)?.join(),
+      sale.isAtSubcontractor,
+      sale.version?.join() ?? sale.material,
+      sale.unit,
     ]),
   );
+
   const rows = Array.from(groups.values(), (all) => {
     const { customer, outsideCustomer, ...goods } = must(all[0], "a sale");
     const sum = (name: "sent" | "returned") => all.reduce((total, it) => total + it[name], 0);

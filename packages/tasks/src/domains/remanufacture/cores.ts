@@ -103,15 +103,14 @@ export const refundCoreDeposit = task({
         offer.price === undefined &&
         equalBytes(offer.to, seller) &&
         client.now() < offer.until;
+
+      const notes: string[] = [];
+      if (core === undefined) notes.push("No core has been returned.");
+      else if (isOffered) notes.push("You also confirm that you hold the core.");
       await client.confirm({
         title: `Refund ${await participantName(client, buyer)}'s core deposit`,
         lines: [{ label: "Deposit", value: await client.money(amount, currency) }],
-        notes:
-          core === undefined
-            ? ["No core has been returned."]
-            : isOffered
-              ? ["You also confirm that you hold the core."]
-              : [],
+        notes,
       });
       const custody =
         core && isOffered ? [op("unit.accept", { unit: core, what: "custody", price: undefined })] : [];

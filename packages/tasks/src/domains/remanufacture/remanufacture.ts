@@ -91,6 +91,7 @@ async function warrantyTermsOf(
       "WARRANTY_TERM",
     );
   }
+
   const fee = arbiterFee ?? {
     currency: (await client.require(designVersions, version)).currency,
     amount: Amount.of(await client.parameter("arbiterFeeMin")),
@@ -114,18 +115,27 @@ async function warrantyLines(client: TaskClient, terms: WarrantyTerms): Promise<
   ];
 }
 
+function yieldAdvice(shares: Awaited<ReturnType<typeof recyclableMaterial>>): string {
+  if (shares.length === 0) return "It has no recorded material, so it yields nothing.";
+
+  const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
+  return `It can yield at most: ${limits}`;
+}
+
 /** The caller's licence for the version that has quota left and the lowest royalty. */
 async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   const me = await client.me();
   const now = client.now();
   const fits = (it: Licence) =>
     it.remanufacture !== undefined && equalBytes(it.version, version) && isUsableLicence(it, me, now);
-  const held = (await findRelated(client, licences, idToText("acct", me), fits)).flatMap(
-    ({ id, record: { remanufacture: terms } }) =>
-      terms === undefined ? [] : [{ id, ...terms, ...remanufactureQuotaAt(terms, now) }],
+  const found = await findRelated(client, licences, idToText("acct", me), fits);
+  const held = found.flatMap(({ id, record: { remanufacture: terms } }) =>
+    terms === undefined ? [] : [{ id, ...terms, ...remanufactureQuotaAt(terms, now) }],
   );
+
   const [chosen] = held.filter((it) => it.used < it.quota).sort((a, b) => a.royalty - b.royalty);
   if (chosen !== undefined) return chosen;
+
   const grant = suggest("design.licence.grant-remanufacture", idToText("vers", version));
   const fix = { ...grant, by: "The design's owner" };
   const [renewal] = held.map((it) => addNanos(it.periodStart, it.period)).sort((a, b) => Number(a - b));
@@ -180,11 +190,13 @@ export const remanufactureUnit = task({
           { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
         );
       }
+
       const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
         chooseLicence(client, unit.version),
         chooseInstrument(client, input.instrument),
         warrantyTermsOf(client, unit, "remanufactured", input),
       ]);
+
       const lines = [
         { label: "You pay a royalty of", value: await client.money(royalty, currency) },
         ...(await warrantyLines(client, warranty)),
@@ -194,6 +206,7 @@ export const remanufactureUnit = task({
         lines,
         terms: termsDigest(licence, royalty),
       });
+
       const values = results.map(({ code, value }) => ({ code, value }));
       return {
         readers: "public",
@@ -283,19 +296,19 @@ export const recycleUnit = task({
     const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
       const { serial } = await requireLive(client, input.unit);
       const shares = await recyclableMaterial(client, input.unit);
-      const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
       const yields = (input.yields ?? []).map(({ name, measurement }) => {
         const share = shares.find((it) => it.class === name);
         const quantity = share && quantityIn(measurement, share.in);
-        if (share !== undefined && quantity !== undefined && quantity <= share.quantity) {
-          return { ...share, quantity };
+        if (share === undefined || quantity === undefined || quantity > share.quantity) {
+          throw new InputError(
+            `${serial} does not contain that much ${name}`,
+            yieldAdvice(shares),
+            "YIELD_EXCEEDS_SHARE",
+          );
         }
-        const advice =
-          limits === ""
-            ? "It has no recorded material, so it yields nothing."
-            : `It can yield at most: ${limits}`;
-        throw new InputError(`${serial} does not contain that much ${name}`, advice, "YIELD_EXCEEDS_SHARE");
+        return { ...share, quantity };
       });
+
       const lines = shares.map((share) => ({
         label: `${share.class} recovered, of ${formatMeasurement(share.quantity, share.in)}`,
         value: formatMeasurement(yields.find((it) => it.class === share.class)?.quantity ?? 0, share.in),
@@ -305,6 +318,7 @@ export const recycleUnit = task({
         lines,
         notes: ["The unit is retired. This cannot be undone."],
       });
+
       return { readers: [], ops: op("unit.recycle", { unit: input.unit, yields, digest }) };
     });
     return { lots: receipt.eventsOf("lot.registered").map((it) => it.lot), file };

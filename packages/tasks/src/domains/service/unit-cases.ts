@@ -25,24 +25,13 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   fits: (record: V, id: Id<Kind>) => boolean | Promise<boolean> = () => true,
 ): Promise<Found<Kind, V>> {
   if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
-  const mine = await findMine(client, entity, () => true);
-  const casesOf = (unit: Id<"unit">) =>
-    mine.filter((it) => unitsOf(it.record).some((own) => own && equalBytes(own, unit)));
-  const related = new Set<Found<Kind, V>>();
-  try {
-    for (const it of casesOf((await resolveUnit(client, text)).id)) related.add(it);
-  } catch (error) {
-    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
-    // An arbiter or a former holder cannot look the unit up, but its cases have the unit's id.
-    for (const it of mine) {
-      for (const unit of unitsOf(it.record)) {
-        if (unit && (await client.get(publicUnits, unit))?.serial === text) related.add(it);
-      }
-    }
-  }
+
+  const related = await casesOfUnit(client, await findMine(client, entity, () => true), text, unitsOf);
+
   const all: Found<Kind, V>[] = [];
   for (const it of related) if (await fits(it.record, it.id)) all.push(it);
   const open = all.filter((it) => it.record.until !== undefined);
+
   const plural = entity.path.replace("-", " ");
   const describe = (it: Found<Kind, V>) => `${keyText(entity, it.id)}  ${it.record.status}`;
   const found = onlyChoice(open.length > 0 ? open : all, { plural, by: "its id" }, describe);
@@ -52,6 +41,30 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
     "Check the serial number, or give an id.",
     "NOT_FOUND",
   );
+}
+
+/** The cases that involve the unit that `text` names. */
+async function casesOfUnit<Kind extends IdKind, V extends UnitCase>(
+  client: TaskClient,
+  cases: readonly Found<Kind, V>[],
+  text: string,
+  unitsOf: (record: V) => readonly (Id<"unit"> | undefined)[],
+): Promise<ReadonlySet<Found<Kind, V>>> {
+  try {
+    const { id } = await resolveUnit(client, text);
+    return new Set(cases.filter((it) => unitsOf(it.record).some((own) => own && equalBytes(own, id))));
+  } catch (error) {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+  }
+
+  // An arbiter or a former holder cannot look the unit up, but its cases have the unit's id.
+  const related = new Set<Found<Kind, V>>();
+  for (const found of cases) {
+    for (const unit of unitsOf(found.record)) {
+      if (unit && (await client.get(publicUnits, unit))?.serial === text) related.add(found);
+    }
+  }
+  return related;
 }
 
 export function downloadHints(...files: readonly (Id<"file"> | undefined)[]) {
