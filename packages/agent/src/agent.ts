@@ -278,19 +278,17 @@ export class Agent {
     if (this.visited.has(task)) return;
     this.visited.add(task);
     if (before !== undefined && Date.now() < before.retryAt) return;
+
     let hasActed = false;
     const log: Log = (kind, message) => {
       hasActed = true;
       if (subject !== undefined) this.changed.add(subject);
       this.hasProgressed = true;
       // Other orders may wait for the machine.
-      if (kind === "finish") {
-        for (const [other, it] of this.setbacks) {
-          if (it.kind === "wait") this.setbacks.set(other, { ...it, retryAt: 0 });
-        }
-      }
+      if (kind === "finish") this.retryWaitingTasks();
       this.onEvent({ kind, subject, message });
     };
+
     try {
       await work(log);
       this.setbacks.delete(task);
@@ -298,18 +296,24 @@ export class Agent {
       this.client.checkAborted();
       // The reason for waiting can be out of date after an action, so the next pass looks again.
       if (error instanceof Waiting && (hasActed || error.message === "")) {
-        return void this.setbacks.delete(task);
+        this.setbacks.delete(task);
+        return;
       }
+
       const message = describe(error);
       const isFailure = !(error instanceof Declined);
-      const delayMs = Math.min(
-        RETRY_MS_MAX,
-        message === before?.message || (isFailure && before) ? RETRY_GROWTH * before.delayMs : RETRY_MS_MIN,
-      );
+      const isRepeated = message === before?.message || (isFailure && before);
+      const delayMs = Math.min(RETRY_MS_MAX, isRepeated ? RETRY_GROWTH * before.delayMs : RETRY_MS_MIN);
       const notice = error instanceof Waiting ? "wait" : "skip";
       const kind = isFailure ? "error" : notice;
       this.setbacks.set(task, { message, kind, delayMs, retryAt: Date.now() + delayMs });
       if (message !== before?.message) this.onEvent({ kind, subject, message });
+    }
+  }
+
+  private retryWaitingTasks(): void {
+    for (const [task, setback] of this.setbacks) {
+      if (setback.kind === "wait") this.setbacks.set(task, { ...setback, retryAt: 0 });
     }
   }
 }

@@ -55,18 +55,21 @@ export async function planWork(ctx: AgentContext, terms: Request, recipe: Recipe
   if (parts.some((it) => it.quantity > ORDER_UNITS_MAX)) {
     throw new Declined(`it needs more than ${ORDER_UNITS_MAX} of one part`);
   }
+
   const ownParts = parts.filter((it) => !it.isSourced);
   const needs = [{ recipe, quantity }, ...ownParts].flatMap((it) => needsOf(it.recipe, it.quantity));
   const { shortages, lots: stock } = await allocateStock(ctx, needs, terms, await promisedStock(ctx));
   if (stock.length > ORDER_LOTS_MAX) {
     throw new Declined(`its material is in more than ${ORDER_LOTS_MAX} lots`);
   }
+
   const fee = await accessFeeOf(ctx, terms.version);
   const inspection = inspectionFor(policy, recipe, terms);
   const partsTime = (parts.length > ownParts.length && policy.sourcing?.delivery) || 0n;
   const materialTime = (shortages.length > 0 && policy.purchasing?.delivery) || 0n;
   // The agent orders parts and material at the same time.
   const deliveryTime = partsTime > materialTime ? partsTime : materialTime;
+
   const purchases = [fee, materialCost(policy, shortages), quantity * (inspection?.fee ?? 0)];
   return {
     ownParts,
@@ -88,6 +91,7 @@ async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, start
   const { client, policy } = ctx;
   const money = (amount: number) => client.money(amount, terms.currency);
   const { cost, leadTime, exposure, shortages, stock, ownParts } = await planWork(ctx, terms, recipe);
+
   const price = priceFor(policy, cost, terms);
   if (price > terms.unitPrice) {
     throw new Declined(
@@ -97,6 +101,7 @@ async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, start
   if (startsAt + leadTime > terms.dueAt) {
     throw new Declined(`it is due too soon for the lead time of ${durationToText(leadTime)}`);
   }
+
   const unavailable = shortages.find((it) => sourcesOf(policy, it).length === 0);
   if (unavailable !== undefined) {
     throw new Declined(
@@ -104,6 +109,7 @@ async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, start
     );
   }
   for (const part of ownParts) await requireLicence(ctx, part, part.recipe);
+
   const limit = await readKeyLimit(client, terms.currency);
   if (limit !== undefined && exposure > limit.left) {
     throw new Declined(
@@ -157,12 +163,14 @@ export async function followBid(
 ): Promise<boolean> {
   const { client, commitments } = ctx;
   const rfq = await client.require(rfqs, id);
+
   const bid = known ?? (await ownBid(client, rfq))?.id;
   if (bid === undefined) {
     if (rfq.status !== "OPEN") await commitments.release({ rfq: id });
     return false;
   }
   if (known === undefined) await commitments.change({ rfq: id }, { bid });
+
   const { status } = await client.require(bids, bid);
   const goods = () => describeGoods(client, rfq.agreement);
   if (status === "SEALED" && rfq.status === "REVEALING") {

@@ -105,19 +105,19 @@ export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promis
   const { client, policy, commitments } = ctx;
   const { id, record } = order;
   if (record.status !== "ACCEPTED" || (await commitments.find({ order: id }))?.hasFile) return;
+
   if (record.quota === 0) await requireLicence(ctx, record.terms, policy, id);
   // For an accepted order, this only attaches the licence.
   await acceptOrder(client, { order: id });
+
   const fee = await accessFeeOf(ctx, record.terms.version);
   await reserveCosts(ctx, order, { file: fee });
-  const limited = withCheck(client, (it) => {
-    if (
-      it.kind === "file.request" &&
-      it.fee &&
-      (it.fee.amount > fee || it.fee.currency !== policy.currency)
-    ) {
-      throw new Declined("the access fee has just changed");
-    }
+
+  const limited = withCheck(client, (operation) => {
+    if (operation.kind !== "file.request" || !operation.fee) return;
+
+    const isAsReserved = operation.fee.amount <= fee && operation.fee.currency === policy.currency;
+    if (!isAsReserved) throw new Declined("the access fee has just changed");
   });
   const problem = await examine(limited, order).catch((error: unknown) => {
     if (!(error instanceof InputError)) throw error;
@@ -125,6 +125,7 @@ export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promis
     throw error.code === KEY_PENDING ? new Waiting(error.message) : error;
   });
   if (problem === undefined) return await commitments.change({ order: id }, { hasFile: true });
+
   if (!mayLeavePurchase(record, client)) {
     throw new Waiting(`a person must make or cancel the order. ${problem}`);
   }

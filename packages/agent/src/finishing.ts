@@ -43,8 +43,11 @@ async function requestInspection(
   const { client, commitments } = ctx;
   const name = await participantName(client, laboratory);
   const here: SealedUnit[] = [];
-  for (const it of due) if (await isAtFactory(ctx, it.id)) here.push(it);
+  for (const unit of due) {
+    if (await isAtFactory(ctx, unit.id)) here.push(unit);
+  }
   if (here.length === 0) throw new Waiting(`${name} must inspect the units`);
+
   // An offer extends the digital thread, so a laboratory that has refused a unit is not asked again.
   const unasked = here
     .map(({ id, record }) => ({ unit: id, seq: record.seq }))
@@ -52,10 +55,12 @@ async function requestInspection(
   if (unasked.length === 0) {
     throw new Waiting(`a person must arrange the inspection, because ${name} has not taken the units`);
   }
+
   const added = unasked.filter((it) => requestFor(own, it.unit) === undefined);
   const inspections = own.inspections + added.length;
   await reserveCosts(ctx, order, { inspection: inspections * fee });
   await commitments.change(own, { inspections, inspecting: [...own.inspecting, ...added] });
+
   const offer = { what: "custody", price: undefined, until: finalDeadline(order.record.terms) } as const;
   for (const batch of batchesOf(unasked)) {
     await client.submit("request inspection", batch, () =>
@@ -82,27 +87,30 @@ async function collectUnit(
   const { currency } = ctx.policy;
   const record = await getIfReadable(client, units, unit);
   if (record === undefined) return false;
+
   const { offer, custodian, quality, serial, status, partChanges } = record;
   const isAway = custodian !== undefined && equalBytes(custodian, laboratory);
-  const isOfferedTo = (it: Id<"acct">) =>
-    offer?.what === "custody" && !offer.price && equalBytes(offer.to, it);
+  const isOfferedTo = (party: Id<"acct">) =>
+    offer?.what === "custody" && !offer.price && equalBytes(offer.to, party);
   const inspectors = quality === "NONE" ? [] : await inspectorsSince(ctx, unit, seq);
   // N-217: the maker's own pass does not complete the step.
   const hasVerdict = quality === "PASS" ? inspectors.some((it) => !equalBytes(it, me)) : quality !== "NONE";
   const isWanted = !hasVerdict && isInProduction(order.record);
+
   let takeBack: Op | undefined;
   if (isAway && isOfferedTo(me)) {
     takeBack = op("unit.accept", { unit, what: "custody", price: undefined, partChanges });
-  }
-  // The unit no longer needs a verdict, usually because the order has ended.
-  else if (!isWanted && isOfferedTo(laboratory)) {
+  } else if (!isWanted && isOfferedTo(laboratory)) {
+    // The unit no longer needs a verdict, usually because the order has ended.
     takeBack = op("unit.rescind", { unit });
   }
   if (takeBack === undefined) return status === "MADE" && (isWanted || isAway);
+
   const isOwed = fee > 0 && inspectors.some((it) => equalBytes(it, laboratory));
   // The ledger accepts the first operation only once, so the payment cannot be repeated.
   const ops = [takeBack, ...(isOwed ? [op("pay.transfer", { to: laboratory, amount: fee, currency })] : [])];
   await client.submit("collect inspection", [unit, seq], () => ops);
+
   const payment = isOwed ? `, and paid ${await client.money(fee, currency)}` : "";
   const verdict = hasVerdict ? `the verdict ${quality}` : "no verdict";
   ctx.log(
@@ -156,6 +164,7 @@ export async function followProcess(
   const { client, policy } = ctx;
   const { version, inspector } = order.record.terms;
   if ((await readProcess(client, version)).length === 0) return;
+
   const due: SealedUnit[] = [];
   for (const unit of production.units) {
     const next = (await readUnitProcess(client, unit.id)).find((it) => it.status !== "done");
@@ -163,6 +172,7 @@ export async function followProcess(
       throw new Waiting(`the laboratory must hand back ${unit.record.serial}`);
     }
     if (next === undefined) continue;
+
     const step = `the step "${next.step.name}" of ${unit.record.serial}`;
     if (next.status !== "missing") {
       throw new Waiting(`a person must decide, because ${step} is ${next.status}`);
@@ -171,6 +181,7 @@ export async function followProcess(
     due.push(unit);
   }
   if (due.length === 0) return;
+
   if (inspector !== undefined) {
     throw new Waiting(`${await participantName(client, inspector)} must inspect the units`);
   }

@@ -50,6 +50,19 @@ async function adopt(ctx: AgentContext, { id, record }: FoundOrder): Promise<voi
   await commitments.change({ order: id }, { stock });
 }
 
+async function ship(ctx: AgentContext, { id, record: { terms } }: FoundOrder): Promise<void> {
+  const { client } = ctx;
+  await shipOrder(client, { order: id }).catch((error: unknown) => {
+    // A person may have attached a seal since the units were read, and not activated it yet.
+    const isNotReady =
+      error instanceof InputError && ["NOT_READY_TO_SHIP", "WARNING_UNACKNOWLEDGED"].includes(error.code);
+    throw isNotReady ? new Waiting(error.message) : error;
+  });
+
+  const goods = await describeGoods(client, terms);
+  ctx.log("ship", `Shipped ${goods} to ${await participantName(client, terms.buyer)}`);
+}
+
 async function produce(
   ctx: AgentContext,
   id: Id<"ordr">,
@@ -63,6 +76,7 @@ async function produce(
   const { terms } = order.record;
   const step = productionSteps(production).find((it) => it.isOptional !== true);
   if (step === undefined || !isInProduction(order.record)) return;
+
   if (step.kind === "startJob" || step.kind === "finishJob") return await runJob(ctx, step.job);
   if (step.kind === "openJob") {
     const recipe = await readOrderRecipe(ctx, order);
@@ -72,6 +86,7 @@ async function produce(
     await partsInHand(ctx, own, parts);
     return await bookOrder(ctx, order, recipe, step.quantity, lots);
   }
+
   await requireSoundUnits(ctx, production);
   if (step.kind === "assemble") {
     const { installed } = await assembleOrder(client, {
@@ -81,22 +96,15 @@ async function produce(
     if (installed === 0) throw new Waiting("a person must remove the parts that the bill does not list");
     return ctx.log("assemble", `Installed ${installed} parts in ${await describeGoods(client, terms)}`);
   }
+
   await followProcess(ctx, order, own, production);
   if (step.kind !== "ship") {
     const actor = equalBytes(step.by, me) ? "a person" : await participantName(client, step.by);
     throw new Waiting(`${actor} must ${MANUAL_STEPS[step.kind] ?? "take the step that the inbox shows"}`);
   }
+
   await requireShippable(ctx, production);
-  await shipOrder(client, { order: id }).catch((error: unknown) => {
-    // A person may have attached a seal since the units were read, and not activated it yet.
-    throw error instanceof InputError && ["NOT_READY_TO_SHIP", "WARNING_UNACKNOWLEDGED"].includes(error.code)
-      ? new Waiting(error.message)
-      : error;
-  });
-  ctx.log(
-    "ship",
-    `Shipped ${await describeGoods(client, terms)} to ${await participantName(client, terms.buyer)}`,
-  );
+  await ship(ctx, order);
 }
 
 /** The ledger pays the maker at settlement. The amount comes from the proven outcome. */

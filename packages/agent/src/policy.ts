@@ -137,6 +137,7 @@ async function materialSourceOf(
   if (price === undefined) {
     throw new InputError(`${name} has no price`, "Add the material to pricing.materials.");
   }
+
   const version = await findPart(client, part);
   const supplier = version && (await ownerOf(client, version));
   if (version === undefined || supplier === undefined || equalBytes(supplier, await client.me())) {
@@ -145,6 +146,7 @@ async function materialSourceOf(
       "Write SUPPLIER/NUMBER, and ask the supplier to share that part with you.",
     );
   }
+
   const unit = unitOfVersion(await client.require(designVersions, version));
   if (unit !== price.unit) {
     throw new InputError(
@@ -152,6 +154,7 @@ async function materialSourceOf(
       "Name another part, or change the unit of the price.",
     );
   }
+
   const colour = name.slice(0, -price.class.length).trim().toLowerCase() || undefined;
   return { ...price, colour, supplier, version };
 }
@@ -296,6 +299,7 @@ async function readLimits(values: Values, currency: CurrencyFormat): Promise<Lim
 export async function readPolicy(client: TaskClient, fileName: string, text: string): Promise<AgentPolicy> {
   const values = new Values(fileName, parsePolicyFile(fileName, text));
   await requireOwnRole(client, "maker");
+
   const currency = await values.one("currency", (it) => client.currency(it));
   const pricing = await readPricing(values, currency);
   const policy = {
@@ -316,6 +320,7 @@ export async function readPolicy(client: TaskClient, fileName: string, text: str
     sourcing: values.hasSection("sourcing") ? await readSourcing(client, values) : undefined,
     limits: await readLimits(values, currency),
   };
+
   if ((policy.purchasing ?? policy.inspection) !== undefined) {
     await requireKeyLimit(client, policy.limits.perDay, currency);
   }

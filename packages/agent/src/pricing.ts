@@ -92,19 +92,24 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
   const { currency, pricing, sourcing } = policy;
   const fundBps = await client.parameter("fundBps");
   const arbiterFeeMin = await client.parameter("arbiterFeeMin");
+
   // A version can occur many times in the levels of a bill.
   const known = new Map<string, PartPlan>();
   let visited = 1;
   const planPart = async ({ version, quantity }: PartCount): Promise<PartPlan> => {
-    if (++visited > VERSIONS_MAX) throw new Declined(`the bill has more than ${VERSIONS_MAX} versions`);
+    visited++;
+    if (visited > VERSIONS_MAX) throw new Declined(`the bill has more than ${VERSIONS_MAX} versions`);
+
     const recipe = await readRecipe(ctx, { version, lotStandards: [] });
     const { record, parts, machines, process } = recipe;
     const name = `the part ${shortId("vers", version)}`;
     const { cost } = await estimateOf(name, recipe, {});
+
     if (record.status === "RETIRED") throw new Declined(`${name} is retired`);
     if (record.price > 0 && record.currency !== currency) {
       throw new Declined(`${name} has a royalty in ${record.currency}`);
     }
+
     const canMake = parts.length === 0 && machines.length > 0 && process.every((it) => it.by === "machine");
     const isSourced = sourcing !== undefined && record.policy !== "private";
     if (!canMake && !isSourced) {
@@ -112,21 +117,25 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
         `${name} needs more than one job on your machines, and the policy has no supplier for it`,
       );
     }
+
     const budget = isSourced
       ? scaled(priceFor(policy, cost, { table: record.table, fundBps }), BPS + sourcing.premiumBps, BPS)
       : scaled(cost + record.price, 1, 1);
     return { version, recipe, quantity, budget, canMake, isSourced };
   };
+
   const estimateOf = async (name: string, recipe: Recipe, conditions: Conditions): Promise<Estimate> => {
     if (recipe.materials.length + recipe.parts.length === 0) {
       throw new Declined(`${name} lists no materials, so its cost is unknown`);
     }
+
     const parts: PartPlan[] = [];
     for (const part of recipe.parts) {
       const plan = known.get(bytesToKey(part.version)) ?? (await planPart(part));
       known.set(bytesToKey(part.version), plan);
       parts.push({ ...plan, quantity: part.quantity });
     }
+
     const work =
       pricing.perUnit +
       serviceCost(policy, recipe, conditions) +
@@ -134,6 +143,7 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
     const partsCost = parts.reduce((sum, it) => sum + it.quantity * it.budget, 0);
     return { parts, arbiterFeeMin, cost: work + materialCost(policy, recipe.materials) + partsCost };
   };
+
   if (root.machines.length === 0) {
     throw new Declined("no machine of the policy has all processes that the design needs");
   }

@@ -120,6 +120,7 @@ async function receive(
   if (source === undefined) {
     throw new Waiting(`a person must receive ${name}, because the policy no longer lists its part`);
   }
+
   const fault = await faultOf(ctx, record, source, terms);
   // RC-6: the receipt acknowledges nothing, so the ledger refuses it if a warning arrives after the check.
   const received = await receiveShipment(client, {
@@ -127,6 +128,7 @@ async function receive(
     rejected: fault === undefined ? undefined : record.items.map((_, at) => `${at + 1}=all`),
   });
   if (fault !== undefined) return ctx.log("reject", `Rejected ${name}, because ${fault}`);
+
   await ctx.commitments.assignLots({ order: order.id }, received.lots);
   const quantity = record.items.reduce((sum, it) => sum + it.quantity, 0);
   const paid = await client.money(lineAmount(purchase.line.price, quantity), terms.currency);
@@ -209,12 +211,14 @@ async function cover(
     earlier.length < PURCHASES_MAX
       ? sources.find((source) => !unfilled.some((it) => isFrom(it, source)))
       : undefined;
+
   const outstanding = earlier.find(isOutstanding);
   if (outstanding === undefined) {
     if (next === undefined) return `a person must find ${describeNeed(need)}`;
     await place(ctx, order, purchases, need, next);
     return undefined;
   }
+
   const { line, supplier, record } = outstanding;
   if (line.inTransit > 0 || ctx.client.now() <= line.dueAt) {
     return `${supplier} must deliver ${record.reference}`;
@@ -237,16 +241,19 @@ export async function obtainLots(
   const use = { order: order.id, dueAt: order.record.terms.dueAt };
   const ready = await allocateStock(ctx, next, use);
   if (ready.shortages.length === 0) return ready.lots;
+
   const { shortages } = await allocateStock(ctx, all, use);
   // A job that was signed just before a crash may have taken the stock since the order was read.
   const { jobs, units } = await ctx.client.require(orders, order.id);
   if (jobs.length !== order.record.jobs.length || units.length !== order.record.units.length) {
     throw new Waiting();
   }
+
   await ctx.commitments.assignLots(
     use,
     shortages.flatMap((it) => it.lots),
   );
+
   const reasons: string[] = [];
   for (const need of shortages) {
     const reason = await cover(ctx, order, purchases, need);

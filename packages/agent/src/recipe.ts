@@ -51,6 +51,21 @@ export function needsOf({ materials }: Recipe, units: number): readonly Need[] {
   return materials.map((it) => ({ ...it, quantity: it.quantity * units }));
 }
 
+/** Those of the machines that have every process that the steps need. */
+async function capableMachines(
+  client: AgentContext["client"],
+  candidates: readonly Id<"mach">[],
+  process: Recipe["process"],
+): Promise<readonly Id<"mach">[]> {
+  const required = process.flatMap((it) => (it.by === "machine" && it.needs ? [it.needs.toLowerCase()] : []));
+  const capable: Id<"mach">[] = [];
+  for (const id of candidates) {
+    const { tags } = await client.require(machines, id);
+    if (required.every((it) => tags.includes(`process:${it}`))) capable.push(id);
+  }
+  return capable;
+}
+
 export async function readRecipe(
   { client, policy }: AgentContext,
   { version, lotStandards: standards }: Pick<Terms, "version" | "lotStandards">,
@@ -60,19 +75,17 @@ export async function readRecipe(
   if ((await client.get(recallCounts, { kind: "version", id: version }))?.open) {
     throw new Declined(`the design ${shortId("vers", version)} has a recall or a warning`);
   }
+
   const lines = await readBillLines(client, version);
   if (lines.some((it) => it.item.kind === "version" && !it.isInstalled)) {
     throw new Declined(
       `the design ${shortId("vers", version)} takes parts from lots, so its cost is unknown`,
     );
   }
+
   const process = await readProcess(client, version).catch(declineInputError);
-  const required = process.flatMap((it) => (it.by === "machine" && it.needs ? [it.needs.toLowerCase()] : []));
-  const capable: Id<"mach">[] = [];
-  for (const id of policy.machines) {
-    const { tags } = await client.require(machines, id);
-    if (required.every((it) => tags.includes(`process:${it}`))) capable.push(id);
-  }
+  const capable = await capableMachines(client, policy.machines, process);
+
   const materials = materialsOf(lines).map((it) => ({
     class: it.class,
     unit: it.unit,

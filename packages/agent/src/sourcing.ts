@@ -193,6 +193,7 @@ export async function sourceParts(
   const { client, policy } = ctx;
   const { terms } = order.record;
   for (const { job } of own.jobs) await runJob(ctx, { id: job, record: await client.require(jobs, job) });
+
   // A node that hides a sub-order must not make the agent buy its parts again.
   if (parts.some((part) => part.subOrders.some((it) => it.details === undefined))) {
     throw new Declined("the node does not show one of the sub-orders");
@@ -201,20 +202,20 @@ export async function sourceParts(
     (part) => unorderedParts(part) > 0 && !own.jobs.some((it) => equalBytes(it.version, part.version)),
   );
   if (uncovered.length === 0) return false;
+
   // The royalties of the parts can have risen since the bid.
   const recipe = await readOrderRecipe(ctx, order);
   const plan = await estimate(ctx, recipe, terms);
   const costs = partCostsOf(plan, terms.quantity).map((cost, line) => [`part ${line}`, cost] as const);
   await reserveCosts(ctx, order, Object.fromEntries(costs));
+
   const toMake: { part: OrderPart; wanted: PartPlan; needs: readonly Need[] }[] = [];
   for (const wanted of plan.parts) {
     const part = uncovered.find((it) => equalBytes(it.version, wanted.version));
     if (part === undefined) continue;
-    if (
-      policy.sourcing &&
-      wanted.isSourced &&
-      part.subOrders.length < (wanted.canMake ? 1 : RFQ_ATTEMPTS_MAX)
-    ) {
+
+    const rfqsMax = wanted.canMake ? 1 : RFQ_ATTEMPTS_MAX;
+    if (policy.sourcing && wanted.isSourced && part.subOrders.length < rfqsMax) {
       await requestQuotes(ctx, order.id, part, { ...policy.sourcing, maxUnitPrice: wanted.budget });
     } else if (wanted.canMake) {
       toMake.push({ part, wanted, needs: needsOf(wanted.recipe, unorderedParts(part)) });
@@ -222,9 +223,11 @@ export async function sourceParts(
       throw new Waiting(`a person must find a supplier for ${part.title}`);
     }
   }
+
   // The next part needs the updated commitment, and usually the same machine.
   const [first] = toMake;
   if (first === undefined) return true;
+
   const all = [
     ...needsOf(recipe, await unplannedUnits(client, order.record)),
     ...toMake.flatMap((it) => it.needs),

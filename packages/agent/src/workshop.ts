@@ -47,10 +47,9 @@ export async function bookOrder(
 ): Promise<void> {
   const { client } = ctx;
   const only = record.licence && (await client.require(licences, record.licence)).machine;
-  const machine = await freeMachine(
-    ctx,
-    recipe.machines.filter((it) => equalBytes(it, only ?? it)),
-  );
+  const allowed = recipe.machines.filter((it) => equalBytes(it, only ?? it));
+  const machine = await freeMachine(ctx, allowed);
+
   const receipt = await client.run("book order", [id, reserved], (run) => {
     guardGoods(client, run, false);
     return run.submit("open", async () => {
@@ -60,6 +59,7 @@ export async function bookOrder(
       return op("job.open", { ...fields, lots: reserved });
     });
   });
+
   const goods = await describeGoods(client, { ...record.terms, quantity });
   const choice = record.purchase ? ` in ${record.purchase.colour} ${record.purchase.material}` : "";
   await logBooking(ctx, receipt.event("job.opened").job, machine, goods + choice);

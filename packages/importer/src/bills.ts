@@ -92,42 +92,42 @@ function boundIn(row: Row, name: string, unit: string): string {
     : `${decimalText(amount.digits, amount.decimals)} ${amount.unit}`;
 }
 
+/** The quantity of the product that the row's quantities are for. */
+function outputIn(row: Row, unit: FoundPart["unit"]) {
+  return row.parse("per", (text) => {
+    const amount = text ? row.amount("per", "perUnit") : `1 ${row.text("perUnit") || formatUnit(unit)}`;
+    return quantityIn(rounded(row, "per", parseMeasurement(amount), unit), unit);
+  });
+}
+
 function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
   const { unit } = parts.named(row);
   const component = parts.named(row, "component");
   const version = inputOf(row, "component", component, parts);
+
   const names = substituteNames(row) ?? row.fail("substitutes", TOO_MANY_SUBSTITUTES);
   const listed = names.map((it) => inputOf(row, "substitutes", parts.named(row, "substitutes", it), parts));
   // Without this column, the line keeps the substitutes that another file has added.
   const substitutes = row.cells.has("substitutes")
     ? listed
     : (known.map((it) => itemOf(it, version)).find(Boolean)?.substitutes ?? []);
-  const output = row.parse("per", (text) =>
-    quantityIn(
-      rounded(
-        row,
-        "per",
-        parseMeasurement(
-          text ? row.amount("per", "perUnit") : `1 ${row.text("perUnit") || formatUnit(unit)}`,
-        ),
-        unit,
-      ),
-      unit,
-    ),
-  );
-  const range = ["quantity", ...(row.has("max") ? ["max"] : [])].map((it) =>
-    row.parse(it, () => boundIn(row, it, component.unit)),
-  );
+
+  const output = outputIn(row, unit);
+  const boundFields = row.has("max") ? ["quantity", "max"] : ["quantity"];
+  const range = boundFields.map((it) => row.parse(it, () => boundIn(row, it, component.unit)));
   const { min, max, per } = row.parse("quantity", () => boundsOf(range, component.unit, output));
   if (!Quantity.is(min) || !Quantity.is(max) || !Quantity.is(per)) {
     row.fail("quantity", "the quantity has too many digits");
   }
   if (min > max) row.fail("max", "the maximum is less than the quantity");
   if (max === 0) row.fail("quantity", "the quantity is zero");
+
   const isInstalled = row.flag("installed");
-  if (isInstalled && (per !== 1 || unit !== "pcs" || component.unit !== "pcs")) {
+  const isPiecesInOnePiece = per === 1 && unit === "pcs" && component.unit === "pcs";
+  if (isInstalled && !isPiecesInOnePiece) {
     row.fail("installed", "only whole pieces can be installed, and only in one piece");
   }
+
   return {
     item: { kind: "version", version, substitutes },
     min,
@@ -218,6 +218,15 @@ async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnPar
   }));
 }
 
+function requireSameBill(row: Row, first: Row): void {
+  if (row.raw("bill") !== first.raw("bill")) {
+    row.fail(
+      "bill",
+      `row ${first.number} starts another bill of this part. Keep one, or give each a revision.`,
+    );
+  }
+}
+
 async function planBills(
   client: TaskClient,
   all: readonly Row[],
@@ -225,41 +234,39 @@ async function planBills(
 ): Promise<Plan> {
   const emptyRows = await skipEmptyRows(all, (it) => [nameIn(it), nameIn(it, "component")].join("\n"));
   const rows = all.filter((it) => !emptyRows.has(it));
+
   const parts = await OwnParts.read(
     client,
     rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...(substituteNames(it) ?? [])]),
   );
   const newParts = options.knownPartsOnly ? [] : await parts.addMissing(rows, BILL_PARTS);
   const corrections = await planUnitCorrections(rows, BILL_PARTS, parts);
+
   const uses = Map.groupBy(rows, (it) => parts.keyOf(it, "component"));
   const found = await readBills(client, rows, parts);
   const changes = await checkEach(found, async ({ group, version, known, isFixed, isUnapproved }) => {
     const [first] = group;
     const listed = await checkEach(group, (row) => {
-      if (row.raw("bill") !== first.raw("bill")) {
-        row.fail(
-          "bill",
-          `row ${first.number} starts another bill of this part. Keep one, or give each a revision.`,
-        );
-      }
+      requireSameBill(row, first);
       return { row, line: lineIn(row, parts, known) };
     });
     if (!areValid(group)) return undefined;
+
     const merged = mergeLines(withoutCopies(listed, uses.get(parts.keyOf(first)) ?? []));
     const lines = merged.map((it) => it.line);
-    const difference = findDifference(
-      lines,
-      mergeLines(known.map((line) => ({ line }))).map((it) => it.line),
-    );
+    const knownLines = mergeLines(known.map((line) => ({ line }))).map((it) => it.line);
+    const difference = findDifference(lines, knownLines);
     // I-33: setting a bill again approves it.
     if (difference === undefined) {
       return options.replace && isUnapproved ? billChange(first, group, version, known) : undefined;
     }
+
     const changed = merged[difference.at]?.row ?? first;
     if (isFixed) changed.fail("component", `${difference.reason}, and ${FIXED}`);
     if (known.length > 0 && !options.replace) {
       changed.fail("component", `${difference.reason}. To change it, use the option "replace".`);
     }
+
     const part = parts.named(first);
     const preview = merged.map(({ row, line }) =>
       previewOf(
@@ -271,6 +278,7 @@ async function planBills(
     );
     return { ...billChange(first, group, version, lines), preview };
   });
+
   return { changes, newParts, corrections, emptyRows, groups: groupsOf(all, (it) => parts.keyOf(it)) };
 }
 

@@ -39,22 +39,25 @@ function guessLayout(table: Table): Layout {
   const bill = detect(BILLS);
   const stock = detect(STOCK);
   const order = detect(ORDERS);
+
   const hasQuantity = bill.has("quantity") || stock.has("quantity");
   if (!hasQuantity && detect(SUBSTITUTES).has("substitute")) return SUBSTITUTES;
-  if (bill.isBoard || bill.has("level") || bill.has("part") || /bom|bill|ckliste/i.test(table.name)) {
-    return BILLS;
-  }
+
+  const hasBillColumns = bill.isBoard || bill.has("level") || bill.has("part");
+  if (hasBillColumns || /bom|bill|ckliste/i.test(table.name)) return BILLS;
+
   if (stock.has("quantity") && /stock|inventory|bestand/i.test(table.name)) return STOCK;
-  if (
+
+  const hasOrderColumns =
     !stock.has("batch") &&
     ["reference", "quantity"].every((it) => order.has(it)) &&
-    ["supplier", "member", "due", "received"].some((it) => order.has(it))
-  ) {
-    return ORDERS;
-  }
-  if (stock.has("quantity") && ["batch", "location", "serial", "bestBefore"].some((it) => stock.has(it))) {
-    return STOCK;
-  }
+    ["supplier", "member", "due", "received"].some((it) => order.has(it));
+  if (hasOrderColumns) return ORDERS;
+
+  const hasStockColumns =
+    stock.has("quantity") && ["batch", "location", "serial", "bestBefore"].some((it) => stock.has(it));
+  if (hasStockColumns) return STOCK;
+
   if (bill.has("quantity")) return BILLS;
   if (stock.has("serial")) return SERIALS;
   if (/supplier|vendor/i.test(table.name)) return SUPPLIER_PARTS;

@@ -45,34 +45,25 @@ function correctionOf(
     (row.has("divisible") || formatUnit(known.unit) !== formatUnit(part.unit));
   const unit = hasUnit ? part.unit : known.unit;
   if (name === known.name && unit === known.unit) return undefined;
+
   if (unit !== known.unit && !isUnused) {
     row.fail(
       "unit",
       `the part is already used with the unit ${formatUnit(known.unit)}. To change that, give it a new revision.`,
     );
   }
-  const details = [
+
+  const differences = [
     name !== known.name && `the name changes from ${JSON.stringify(known.name)} to ${JSON.stringify(name)}`,
     unit !== known.unit && `the unit changes from ${formatUnit(known.unit)} to ${formatUnit(unit)}`,
-  ]
-    .filter(Boolean)
-    .join(", and ");
-  row.note("number", details);
+  ];
+  row.note("number", differences.filter(Boolean).join(", and "));
   return partCorrection([row], version, { ...known, name, unit });
 }
 
-async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
-  const owner = await client.me();
-  const currency = await defaultCurrency(client);
-  const listed = await checkEach(rows, (row) => {
-    const part: Part = {
-      ...newNumberIn(row, "number"),
-      name: partNameIn(row, "name"),
-      unit: row.parse("unit", (it) => partUnitOf(it, row.flag("divisible"))),
-    };
-    return { row, part };
-  });
-  const wanted = groupsOf(listed, (it) => partLabel(it.part)).map(([first, ...repeats]) => {
+/** Keeps the first row of each part, and rejects the later rows that contradict it. */
+function mergeRepeats(listed: readonly { readonly row: Row; readonly part: Part }[]) {
+  return groupsOf(listed, (it) => partLabel(it.part)).map(([first, ...repeats]) => {
     for (const { row, part } of repeats) {
       if (part.name !== first.part.name || part.unit !== first.part.unit) {
         row.reject(
@@ -81,11 +72,26 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
         );
       }
     }
-    return {
-      ...first,
-      same: [first, ...repeats].map((it) => it.row).filter((it) => it.problem === undefined),
-    };
+
+    const same = [first, ...repeats].map((it) => it.row).filter((it) => it.problem === undefined);
+    return { ...first, same };
   });
+}
+
+async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
+  const owner = await client.me();
+  const currency = await defaultCurrency(client);
+
+  const listed = await checkEach(rows, (row) => {
+    const part: Part = {
+      ...newNumberIn(row, "number"),
+      name: partNameIn(row, "name"),
+      unit: row.parse("unit", (it) => partUnitOf(it, row.flag("divisible"))),
+    };
+    return { row, part };
+  });
+  const wanted = mergeRepeats(listed);
+
   const ids = await client.getMany(
     partNumbers,
     wanted.map(({ part: { number, revision } }) => ({ owner, number, revision })),
@@ -94,11 +100,14 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
   const changes = await checkEach(wanted, ({ row, part, same }, at) => {
     const id = ids[at];
     const known = stored[at];
-    if (known === undefined && !row.has("unit")) for (const it of same) it.reject("unit", UNIT_MISSING);
+    if (known === undefined && !row.has("unit")) {
+      for (const sameRow of same) sameRow.reject("unit", UNIT_MISSING);
+    }
     return id && known?.part
       ? correctionOf(row, id, known.part, part, known.isUnused === true)
       : registrationOf({ part, rows: same }, currency);
   });
+
   // A transaction has one kind of operation.
   return { changes: groupsOf(changes, (it) => it.op.kind).flat() };
 }
@@ -143,15 +152,18 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
     rows.map((it) => nameIn(it)),
   );
   const partners = await PartnerList.read(client);
+
   const wanted = await checkEach(rows, async (row) => {
     const part = parts.named(row);
     return { row, version: part.version, source: await sourceIn(client, row, part, partners) };
   });
+
   const groups = groupsOf(wanted, (it) => bytesToKey(it.version));
   const stored = await client.getMany(
     partSources,
     groups.map(([it]) => it.version),
   );
+
   const keyOf = (source: PartSource) => bytesToKey(encode(partSource, source));
   const requireUnique = uniqueIn("supplierPart", "A member's part can stand for only one of yours.");
   const changes: Change[] = [];
@@ -163,17 +175,20 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
       if (known.size === PART_SOURCES_MAX) {
         row.fail("part", `a part has at most ${PART_SOURCES_MAX} suppliers' parts`);
       }
+
       if (source.kind === "version") {
         requireUnique(row, `${row.raw("member")}/${row.raw("supplierPart")}`);
         if (await client.get(partMappings, { owner, version: source.version })) {
           row.fail("supplierPart", "it is already mapped to another of your parts");
         }
       }
+
       const cost = known.size === 0 ? FIRST_SOURCE_COST : SOURCE_COST;
       known.add(keyOf(source));
       changes.push({ rows: [row], op: op("part.map", { mappings: [{ version, source }] }), cost });
     });
   }
+
   return { changes, partners };
 }
 

@@ -145,28 +145,39 @@ function lineIn(row: Row, parts: OwnParts, currency: CurrencyFormat) {
   const part = parts.named(row);
   const { unit } = part;
   const amountIn = (field: string) =>
-    row.parse(field, () =>
-      Quantity.of(
-        measurementIn(
-          rounded(row, field, times(row, "packSize", parseMeasurement(row.amount(field))), unit),
-          unit,
-        ),
-      ),
-    );
+    row.parse(field, () => {
+      const measurement = times(row, "packSize", parseMeasurement(row.amount(field)));
+      return Quantity.of(measurementIn(rounded(row, field, measurement, unit), unit));
+    });
+
   const status = orderStatusIn(row);
   const quantity = amountIn("quantity");
   if (quantity === 0) row.fail("quantity", "the quantity is zero");
-  const received = row.has("received")
-    ? amountIn("received")
-    : Quantity.of(status === "completed" && !row.cells.has("received") ? quantity : 0);
+
+  const isFullyReceived = status === "completed" && !row.cells.has("received");
+  const received = row.has("received") ? amountIn("received") : Quantity.of(isFullyReceived ? quantity : 0);
   if (status === "partial" && !row.cells.has("received")) {
     row.fail("received", "the order is partly received, but the file does not say how much");
   }
   if (status === "closed" && !row.has("received")) {
     row.note("received", "the closed line has no received quantity, so none is recorded");
   }
+
   const price = row.has("price") ? row.parse("price", () => priceIn(row, unit, currency)) : undefined;
   return { row, part, unit, version: part.version, quantity, received, price, dueAt: row.date("due", "end") };
+}
+
+/** The currency of an order. `currencies` caches the formats by their code. */
+async function currencyIn(client: TaskClient, rows: Group<Row>, currencies: Map<string, CurrencyFormat>) {
+  const [first] = rows;
+  const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
+  const currency =
+    currencies.get(code) ??
+    (await purchaseCurrency(client, code || undefined).catch((error: unknown) =>
+      first.failWith("currency", error),
+    ));
+  currencies.set(code, currency);
+  return currency;
 }
 
 async function orderIn(
@@ -180,19 +191,16 @@ async function orderIn(
   if (rows.length > PURCHASE_LINES_MAX) {
     first.fail("reference", `an order has at most ${PURCHASE_LINES_MAX} lines`);
   }
-  const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
-  const currency =
-    currencies.get(code) ??
-    (await purchaseCurrency(client, code || undefined).catch((error: unknown) =>
-      first.failWith("currency", error),
-    ));
-  currencies.set(code, currency);
+
+  const currency = await currencyIn(client, rows, currencies);
+
   const lines = await checkEach(rows, (row) => {
     const differing = SHARED.find((it) => it !== "status" && row.raw(it) !== first.raw(it));
     if (differing) row.fail(differing, `the value differs from row ${first.number} of the same order`);
     return lineIn(row, parts, currency);
   });
   if (!areValid(rows)) return undefined;
+
   const endedAs = endOf(lines);
   // PO-6: a past order is only the buyer's record, so a member is named like an outside supplier.
   const supplier = first.has("member") && endedAs === undefined ? await memberIn(client, first) : undefined;
@@ -202,6 +210,7 @@ async function orderIn(
   const outsideSupplier = supplier
     ? undefined
     : supplierIn(first, partners, first.has("member") ? "member" : "supplier").reference;
+
   for (const line of lines) {
     if (supplier && line.row.has("supplierPart")) {
       line.version = await memberPartIn(client, line.row, line.part);
@@ -253,6 +262,12 @@ function requireSameOrder(
   }
 }
 
+/** The smallest tolerance, in basis points, that allows `excess` above `quantity`. */
+function toleranceFor(excess: number, quantity: number): number | undefined {
+  if (excess <= 0) return undefined;
+  return Number((BigInt(excess) * BigInt(BPS) - 1n) / BigInt(quantity)) + 1;
+}
+
 function orderChange(client: TaskClient, { rows, currency, ...order }: Order): Change {
   const [first] = rows;
   const isDraft = orderStatusIn(first) === "draft";
@@ -260,21 +275,23 @@ function orderChange(client: TaskClient, { rows, currency, ...order }: Order): C
     first.fail("status", "importing this draft would send the order to the member");
   }
   if (isDraft) first.note("status", "the ledger has no drafts, so the order is open");
+
   const lines = order.lines.map(({ row, version, quantity, received, price, dueAt }) => {
     if (order.supplier && received > 0) {
       row.fail("received", "an order with a member cannot start as received. Import the open quantity.");
     }
     if (dueAt === undefined) row.note("due", "the line has no date, so it is due on the day of the import");
+
     // DV-7: an open order needs a tolerance that covers the excess.
     const excess = order.endedAs === undefined ? received - quantity : 0;
     if (excess > quantity) {
       row.fail("received", "an open order can have received at most twice the ordered quantity");
     }
-    const toleranceBps =
-      excess > 0 ? Number((BigInt(excess) * BigInt(BPS) - 1n) / BigInt(quantity)) + 1 : undefined;
+    const toleranceBps = toleranceFor(excess, quantity);
     return { version, quantity, received, price, toleranceBps, dueAt: dueAt ?? client.now() };
   });
   if (!Amount.is(purchaseTotal(lines))) first.fail("price", "the order's total is too large");
+
   const openObjects = order.endedAs === undefined ? 1 : 0;
   const title = `${order.reference}, ${order.endedAs?.toLowerCase() ?? "open"}`;
   return {
@@ -296,16 +313,19 @@ function orderChange(client: TaskClient, { rows, currency, ...order }: Order): C
 async function planOrders(client: TaskClient, all: readonly Row[], knownPartsOnly: boolean): Promise<Plan> {
   const emptyRows = await skipEmptyRows(all, (it) => [it.raw("reference"), nameIn(it)].join("\n"));
   const rows = all.filter((it) => !emptyRows.has(it));
+
   const buyer = await client.me();
   const parts = await OwnParts.read(
     client,
     rows.map((it) => nameIn(it)),
   );
   const newParts = knownPartsOnly ? [] : await parts.addMissing(rows, [PART_FIELDS]);
+
   const groups = groupsOf(rows, (it) => it.raw("reference"));
   const currencies = new Map<string, CurrencyFormat>();
   const partners = await PartnerList.read(client);
   const orders = await checkEach(groups, (it) => orderIn(client, it, { parts, partners }, currencies));
+
   const ids = await client.getMany(
     purchaseReferences,
     orders.map(({ reference }) => ({ buyer, reference })),

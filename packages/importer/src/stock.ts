@@ -47,6 +47,15 @@ function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {
   );
 }
 
+function lotDetailsOf({ row, terms }: Stock): string {
+  const details = [
+    row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number",
+    row.addedColumn && `from the column ${row.addedColumn}`,
+    terms.isQuarantined && "in quarantine",
+  ];
+  return details.filter(Boolean).join(", ");
+}
+
 /** Compares all rows with the ledger, including those that are invalid or have a quantity of zero. */
 async function planLots(
   client: TaskClient,
@@ -68,6 +77,7 @@ async function planLots(
     );
     return { ...item, reference, quantity };
   });
+
   const zeros = rows
     .filter((it) => it.problem?.reason === ZERO_QUANTITY && !it.has("serial"))
     .map((row) => ({ row, reference: derived.get(row) ?? row.raw("reference"), quantity: 0 }))
@@ -77,6 +87,7 @@ async function planLots(
     client,
     readable.map((it) => it.reference),
   );
+
   await checkEach(wanted, (item, at) => {
     const { row } = item;
     const known = imported[at];
@@ -90,6 +101,7 @@ async function planLots(
     }
     requireSameStock(item, known);
   });
+
   const amounts = new Map(
     readable.flatMap(({ row, quantity }, at) =>
       row.problem && quantity > 0 ? [] : [[row, { quantity, known: imported[at] }] as const],
@@ -104,15 +116,12 @@ async function planLots(
         : [];
     }),
   );
+
   const added = await checkEach(wanted, (item) => {
     const { row, part, reference, quantity } = item;
     if (!part.isNew && !comparison.added.has(row)) return undefined;
-    const details = [
-      row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number",
-      row.addedColumn && `from the column ${row.addedColumn}`,
-      item.terms.isQuarantined && "in quarantine",
-    ];
-    const preview = [previewOf(row, part, quantity, details.filter(Boolean).join(", "))];
+
+    const preview = [previewOf(row, part, quantity, lotDetailsOf(item))];
     return {
       rows: [row],
       op: importOf(asNewStock(item, client.now()), reference, quantity),
@@ -138,12 +147,14 @@ async function planStock(
     rows.map((it) => nameIn(it)),
   );
   const emptyRows = await skipEmptyRows(rows, keyOf);
+
   const newParts = knownPartsOnly ? [] : await parts.addMissing(rows, [PART_FIELDS]);
   const corrections = await planUnitCorrections(
     rows.filter((it) => !emptyRows.has(it)),
     [PART_FIELDS],
     parts,
   );
+
   // These rows are identified by their position in the group, which the file of refused rows must preserve.
   const isDerived = (row: Row) => !row.has("reference") && !row.has("serial");
   // The quantities of one row of the file also stay together.
@@ -153,10 +164,12 @@ async function planStock(
       row.note("part", "an earlier row has the same part, batch and location, and both count");
     }
   }
+
   const partners = await PartnerList.read(client);
   const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
+
   // Unless it skips rows, a run writes only after every row has passed the checks.
   const wasAccepted = !skipInvalid && (await run.hasEffects());
   const { added, comparison } = await planLots(
@@ -165,6 +178,7 @@ async function planStock(
     derivedReferences(rows.filter(isDerived)),
     wasAccepted,
   );
+
   return {
     // While a new row is missing, a resumed import asks again, and so it also finishes the counts.
     changes: [...comparison.counts, ...pieces, ...added],

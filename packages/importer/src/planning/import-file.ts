@@ -181,29 +181,38 @@ function requireNoProblems(name: string, rows: readonly Row[]): void {
   );
 }
 
+/** Returns the invalid rows and the other rows of their groups, which it rejects. */
+function refuseGroups(invalid: readonly Row[], groups: NonNullable<Plan["groups"]>): readonly Row[] {
+  const refused = new Set(invalid);
+  for (const group of groups) {
+    const cause = group.find((it) => refused.has(it));
+    if (cause === undefined) continue;
+
+    for (const row of group) {
+      row.reject("", `it can only be imported together with row ${cause.number}, which was refused`);
+      refused.add(row);
+    }
+  }
+  return [...refused];
+}
+
 /** Leaves out each record that has an invalid row, and the new parts and corrections that only such records need. */
 function withoutInvalid(
   rows: readonly Row[],
   { groups = [], newParts = [], corrections = [], emptyRows, ...plan }: Plan,
 ) {
   const invalid = rows.filter((it) => it.problem !== undefined && !emptyRows?.has(it));
-  const refused = new Set(invalid);
-  for (const group of groups) {
-    const cause = group.find((it) => refused.has(it));
-    if (cause === undefined) continue;
-    for (const row of group) {
-      row.reject("", `it can only be imported together with row ${cause.number}, which was refused`);
-      refused.add(row);
-    }
-  }
+  const refused = refuseGroups(invalid, groups);
+
   const changes = plan.changes.filter((it) => areValid(it.rows));
   const written = new Set(changes.flatMap((it) => it.rows));
   const isNeeded = (it: NewPart | UnitCorrection) => it.rows.some((row) => written.has(row));
+
   return {
     ...plan,
     changes,
     invalid,
-    refused: [...refused],
+    refused,
     imported: new Set([...written].map((it) => it.number)).size,
     counts: changes.flatMap((it) => it.count ?? []),
     newParts: newParts.filter(isNeeded),

@@ -100,6 +100,7 @@ export class OwnParts {
       all.filter((it) => !this.found.has(it.key)),
       (it) => ({ ...it, ...newNumberIn(it.row, it.fields.number) }),
     );
+
     // A row without a revision means the newest one, which is registered last.
     const revised = groupsOf(
       missing.filter((it) => it.revision !== ""),
@@ -107,14 +108,21 @@ export class OwnParts {
     ).map(([it]) => it);
     const newest = new Map(revised.map((it) => [it.number, it.key]));
     const mentions = missing.toSorted((a, b) => Number(a.revision === "") - Number(b.revision === ""));
-    const groups = groupsOf(mentions, (it) => (it.revision === "" && newest.get(it.number)) || it.key);
+    const groups = groupsOf(
+      mentions,
+      ({ number, revision, key }) => (revision === "" && newest.get(number)) || key,
+    );
+
     return await checkEach(groups, async (group) => {
       const { number, revision, key } = group[0];
       const details = await describePart(group);
       if (details === undefined) return undefined;
+
       const part = { number, revision, ...details };
       const version = toId("vers", portableHasher.sha256(utf8ToBytes(key)).slice(0, ID_BYTES));
-      for (const it of group) this.found.set(it.key, { ...part, version, isRetired: false, isNew: true });
+      for (const mention of group) {
+        this.found.set(mention.key, { ...part, version, isRetired: false, isNew: true });
+      }
       return { part, rows: group.map((it) => it.row) };
     });
   }

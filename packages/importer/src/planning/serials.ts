@@ -102,10 +102,12 @@ export async function planPieces(
     requireUnique(item.row, isPerPart ? `${item.part.number}: ${serialOf(item)}` : serialOf(item));
     return item;
   });
+
   const all = groupsOf(pieces, (it) => it.part.number).map(
     (items): Series => ({ number: items[0].part.number, items, lotsBySerial: new Map(), batchCount: 0 }),
   );
   await readEarlierBatches(client, all);
+
   const changes: Change[] = [];
   for (const series of all) {
     const added = await checkEach(series.items, (item) => {
@@ -114,11 +116,11 @@ export async function planPieces(
       requireSameStock(item, known);
       return undefined;
     });
+
     // Consecutive serial numbers in ascending order need no stored list.
     added.sort((a, b) => NATURAL_ORDER.compare(serialOf(a), serialOf(b)));
-    for (const items of groupsOf(added, (it) => storageName(it.terms)).flatMap((it) =>
-      batchesOf(it, PIECES_MAX),
-    )) {
+    const sameTerms = groupsOf(added, (it) => storageName(it.terms));
+    for (const items of sameTerms.flatMap((it) => batchesOf(it, PIECES_MAX))) {
       const serials = items.map(serialOf);
       const used = isPerPart ? undefined : await findUsedSerial(client, serials);
       if (used !== undefined) {
@@ -127,6 +129,7 @@ export async function planPieces(
         }
         continue;
       }
+
       changes.push(batchChange(client, items, serials, nextReference(series)));
       series.batchCount++;
     }

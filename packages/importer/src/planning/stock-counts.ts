@@ -73,16 +73,19 @@ export function isCounting(row: Row | undefined): boolean {
   return answer === "count" || answer === "replace";
 }
 
-/** The node only names the lots. Their quantities and batch numbers are proven. */
-async function findLots(client: TaskClient, items: readonly ListedStock[]) {
-  const owner = await client.me();
-  const parts = new Map(items.map(({ part }) => [bytesToKey(part.version), part.version]));
+/** Lists the owner's lots part by part, or all at once if there are many parts. */
+async function listLots(
+  client: TaskClient,
+  owner: Id<"acct">,
+  parts: ReadonlyMap<string, Id<"vers">>,
+  firstRow: Row | undefined,
+) {
   const listed: { readonly id: Id<"lot">; readonly record: Lot }[] = [];
   for (const part of parts.size > PART_QUERIES_MAX ? [undefined] : parts.values()) {
     const page = await collectPages((it) => client.api.call(listStock, { owner, part, ...it }), {
       limit: LISTED_LOTS_MAX,
     });
-    if (page.next !== undefined && isCounting(items[0]?.row)) {
+    if (page.next !== undefined && isCounting(firstRow)) {
       throw new InputError(
         `you have more than ${LISTED_LOTS_MAX} lots`,
         `Count at most ${PART_QUERIES_MAX} parts in one file.`,
@@ -90,17 +93,26 @@ async function findLots(client: TaskClient, items: readonly ListedStock[]) {
     }
     listed.push(...page.items);
   }
-  const others = groupsOf(
-    listed.flatMap(({ record: { version } }) =>
-      version && !parts.has(bytesToKey(version)) ? [version] : [],
-    ),
-    bytesToKey,
-  ).map(([version]) => ({ owner, version }));
+  return listed;
+}
+
+/** The node only names the lots. Their quantities and batch numbers are proven. */
+async function findLots(client: TaskClient, items: readonly ListedStock[]) {
+  const owner = await client.me();
+  const parts = new Map(items.map(({ part }) => [bytesToKey(part.version), part.version]));
+  const listed = await listLots(client, owner, parts, items[0]?.row);
+
   // Stock that was bought from a member belongs to the supplier's part.
-  for (const [at, own] of (await client.getMany(partMappings, others)).entries()) {
+  const otherVersions = listed.flatMap(({ record: { version } }) =>
+    version && !parts.has(bytesToKey(version)) ? [version] : [],
+  );
+  const others = groupsOf(otherVersions, bytesToKey).map(([version]) => ({ owner, version }));
+  const mapped = await client.getMany(partMappings, others);
+  for (const [at, own] of mapped.entries()) {
     if (own && parts.has(bytesToKey(own))) parts.set(bytesToKey(must(others[at], "a part").version), own);
   }
   const partOf = ({ version }: Lot) => version && parts.get(bytesToKey(version));
+
   const found = new Map(
     items.flatMap(({ known }) => (known ? [[bytesToKey(known.id), known] as const] : [])),
   );
@@ -110,11 +122,8 @@ async function findLots(client: TaskClient, items: readonly ListedStock[]) {
   return { all: [...found.values(), ...read], partOf };
 }
 
-/** By part. Found stock comes first, so that a shortage removes it before goods with a known origin. */
-async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
-  const owner = await client.me();
-  const { all, partOf } = await findLots(client, items);
-  const roots = groupsOf(all, (it) => bytesToKey(it.lot.batch ?? it.id)).map(([it]) => it.lot.batch ?? it.id);
+/** The origin of each of these batches by its first lot, and the surpluses that counts have added to it. */
+async function readOrigins(client: TaskClient, owner: Id<"acct">, roots: readonly Id<"lot">[]) {
   const headers = await follow(client, batches, roots);
   const isImported = headers.map((it) => it?.origin === "imported" && equalBytes(it.maker, owner));
   const details = await follow(
@@ -126,6 +135,7 @@ async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
     stockSurpluses,
     roots.map((lot) => ({ owner, lot })),
   );
+
   const origins = new Map<string, Omit<HeldLot, "id" | "lot">>();
   for (const [at, root] of roots.entries()) {
     const origin = bytesToKey(root);
@@ -139,6 +149,16 @@ async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
       surpluses: surpluses[at]?.count ?? 0,
     });
   }
+  return { origins, surpluses };
+}
+
+/** By part. Found stock comes first, so that a shortage removes it before goods with a known origin. */
+async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
+  const owner = await client.me();
+  const { all, partOf } = await findLots(client, items);
+  const roots = groupsOf(all, (it) => bytesToKey(it.lot.batch ?? it.id)).map(([it]) => it.lot.batch ?? it.id);
+  const { origins, surpluses } = await readOrigins(client, owner, roots);
+
   const seen = new Set(all.map((it) => bytesToKey(it.id)));
   for (const [at, root] of roots.entries()) {
     const { number, origin, imported } = must(origins.get(bytesToKey(root)), "the batch");
@@ -146,11 +166,13 @@ async function readHeldLots(client: TaskClient, items: readonly ListedStock[]) {
     for (const key of ids.map(bytesToKey)) {
       origins.set(key, { surpluses: 0, ...origins.get(key), number, origin, imported, isFound: true });
     }
+
     // A node's list can lag behind the last count, whose surplus must not be found twice.
     const id = ids.at(-1);
     const lot = id && !seen.has(bytesToKey(id)) && (await getIfReadable(client, lots, id));
     if (id && lot) all.push({ id, lot });
   }
+
   const held = all
     .filter(({ lot }) => equalBytes(lot.owner, owner) && !["IN_TRANSIT", "WITHDRAWN"].includes(lot.status))
     .map(({ id, lot }) => ({ id, lot, ...must(origins.get(bytesToKey(lot.batch ?? id)), "the batch") }))
@@ -209,19 +231,21 @@ export function describeCount({ partNumber, batchNumber, recordedText, countedTe
   return `${partNumber}${batchNumber && ` batch ${batchNumber}`} from ${recordedText} to ${countedText}`;
 }
 
-/** Returns the counts that leave `quantity` on the shelf, or the reason why there are none. */
-async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
-  const stocked = shelf.held.filter((it) => it.lot.left > 0);
-  const recorded = `the ledger has ${quantityText(totalHeld(stocked), shelf.part.unit)}`;
-  let difference = quantity - totalHeld(stocked);
-  if (difference === 0) return [];
-  if (stocked.some((it) => it.lot.positions)) {
-    return `${recorded} with serial numbers, and the file does not say which pieces differ. Correct the batch by its serial numbers.`;
-  }
-  if (quantity > 0 && new Set(stocked.map((it) => it.number)).size > 1) {
-    return `${recorded} in several batches, and the file does not say which one differs. Export the stock with its batch numbers.`;
-  }
-  const changeOf = ({ id, lot, number, surpluses }: HeldLot, change: number): Change => ({
+/** The lot that a surplus is counted on. The ledger first reverses the write-offs of that lot. */
+function lotForSurplus(held: readonly HeldLot[], stocked: readonly HeldLot[]): HeldLot | undefined {
+  const candidates = stocked.length > 0 ? held.filter((it) => it.number === stocked[0]?.number) : held;
+  const [best] = candidates.toSorted(
+    (a, b) => Number(a.isFound) - Number(b.isFound) || b.lot.lost - a.lot.lost || b.lot.left - a.lot.left,
+  );
+  return best;
+}
+
+async function isDespatched(client: TaskClient, { id, lot }: HeldLot): Promise<boolean> {
+  return lot.left === 0 && Boolean(await client.get(deliveredLots, { company: lot.owner, lot: id }));
+}
+
+function countChange(shelf: Shelf, { id, lot, number, surpluses }: HeldLot, change: number): Change {
+  return {
     rows: shelf.items.map((it) => it.row),
     op: op("lot.count", {
       lot: id,
@@ -234,32 +258,41 @@ async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
       surpluses,
     }),
     cost: change > 0 ? SURPLUS_COST : SHORTAGE_COST,
-  });
+  };
+}
+
+/** Returns the counts that leave `quantity` on the shelf, or the reason why there are none. */
+async function planCounts(client: TaskClient, shelf: Shelf, quantity: number) {
+  const stocked = shelf.held.filter((it) => it.lot.left > 0);
+  const recorded = `the ledger has ${quantityText(totalHeld(stocked), shelf.part.unit)}`;
+  let difference = quantity - totalHeld(stocked);
+  if (difference === 0) return [];
+
+  if (stocked.some((it) => it.lot.positions)) {
+    return `${recorded} with serial numbers, and the file does not say which pieces differ. Correct the batch by its serial numbers.`;
+  }
+  if (quantity > 0 && new Set(stocked.map((it) => it.number)).size > 1) {
+    return `${recorded} in several batches, and the file does not say which one differs. Export the stock with its batch numbers.`;
+  }
+
   const changes: Change[] = [];
   if (difference > 0) {
-    // The ledger first reverses the write-offs of the counted lot.
-    const [best] = (
-      stocked.length > 0 ? shelf.held.filter((it) => it.number === stocked[0]?.number) : shelf.held
-    ).toSorted(
-      (a, b) => Number(a.isFound) - Number(b.isFound) || b.lot.lost - a.lot.lost || b.lot.left - a.lot.left,
-    );
-    if (
-      !best ||
-      (best.lot.left === 0 && (await client.get(deliveredLots, { company: best.lot.owner, lot: best.id })))
-    ) {
+    const best = lotForSurplus(shelf.held, stocked);
+    if (!best || (await isDespatched(client, best))) {
       return "this stock has been despatched. Record its return, or give the row a new reference.";
     }
-    changes.push(changeOf(best, difference));
+    changes.push(countChange(shelf, best, difference));
   } else {
-    for (const it of stocked) {
-      const change = Math.max(difference, it.lot.reserved - it.lot.left);
-      if (change < 0) changes.push(changeOf(it, change));
+    for (const held of stocked) {
+      const change = Math.max(difference, held.lot.reserved - held.lot.left);
+      if (change < 0) changes.push(countChange(shelf, held, change));
       difference -= change;
     }
     if (difference < 0) {
       return `${recorded}, and jobs have reserved more than the file lists. End those jobs first.`;
     }
   }
+
   return changes.map((it, at) => (at === 0 ? { ...it, count: countOf(shelf, quantity) } : it));
 }
 
@@ -297,19 +330,24 @@ export class Comparison {
 
   questions(): readonly Question[] {
     if (this.doubtful.length === 0) return [];
-    const list = (shelves: readonly Shelf[], describe: (count: Count) => string) =>
-      shelves
+
+    const list = (shelves: readonly Shelf[], describe: (count: Count) => string) => {
+      const shown = shelves
         .slice(0, LISTED_DIFFERENCES_MAX)
-        .map((it) => describe(countOf(it, totalListed(it.items))))
-        .join(", ") +
-      (shelves.length > LISTED_DIFFERENCES_MAX ? ` and ${shelves.length - LISTED_DIFFERENCES_MAX} more` : "");
-    const omitted = list(
-      this.unlisted,
-      (it) =>
-        `${it.recordedText} of ${it.partNumber} ${it.batchNumber ? `batch ${it.batchNumber}` : "without a batch"}`,
-    );
+        .map((it) => describe(countOf(it, totalListed(it.items))));
+      const more = shelves.length - shown.length;
+      return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
+    };
+    const omitted = list(this.unlisted, ({ recordedText, partNumber, batchNumber }) => {
+      const batch = batchNumber ? `batch ${batchNumber}` : "without a batch";
+      return `${recordedText} of ${partNumber} ${batch}`;
+    });
+
     const hasNewRows = this.doubtful.some(({ items }) => items.some(isAdded));
     const mayOmit = this.unlisted.length > 0 || this.mayOmitLots;
+    const keepsKnownRows = this.doubtful.every(({ items }) =>
+      items.every((it) => !it.known || !isChanged(it)),
+    );
     const choices = [
       {
         value: "count",
@@ -319,13 +357,14 @@ export class Comparison {
         value: "replace",
         label: "Record the differences as counts, and write off the other stock of these parts",
       },
-      this.doubtful.every(({ items }) => items.every((it) => !it.known || !isChanged(it))) &&
+      keepsKnownRows &&
         hasNewRows && {
           value: "add",
           label: "Add the new rows, because they are additional stock",
         },
       { value: "skip", label: "Skip the rows that differ" },
     ].filter((it) => it !== false);
+
     const text = [
       `The file would change your stock: ${list([...this.doubtful, ...this.repeated], describeCount)}.`,
       omitted && `It does not list ${omitted}.`,
@@ -342,6 +381,7 @@ export class Comparison {
     // A file of refused rows is expected to lack the rows that were imported.
     const unlisted = row.wasRefused ? [] : shelves.filter((it) => it.items.length === 0);
     const isComplete = items.every((it) => it.quantity !== undefined || it.row.has("serial"));
+
     for (const shelf of shelves.filter((it) => it.items.length > 0)) {
       if (answer === "add") {
         this.add(shelf);
@@ -352,6 +392,7 @@ export class Comparison {
       }
     }
     if (answer === "add") return;
+
     this.unlisted.push(...unlisted);
     let isKept = false;
     for (const shelf of unlisted) {
@@ -361,9 +402,11 @@ export class Comparison {
       else isKept = true;
     }
     if (isKept) {
-      items
-        .find((it) => it.row.problem === undefined)
-        ?.row.note("part", "the part has other batches, which the file does not list. They stay in stock.");
+      const firstValid = items.find((it) => it.row.problem === undefined);
+      firstValid?.row.note(
+        "part",
+        "the part has other batches, which the file does not list. They stay in stock.",
+      );
     }
   }
 
@@ -417,11 +460,13 @@ export class Comparison {
         this.uncountable.add(row);
       }
     };
+
     if (whole.held.length === 0 && items.every((it) => !it.known)) return this.add(whole);
     const invalid = items.find((it) => it.quantity === undefined);
     if (invalid) {
       return reject(`it can only be counted together with row ${invalid.row.number}, which was refused`);
     }
+
     const listed = totalListed(items);
     const others = new Set(otherLots(whole));
     let shelf = whole;
@@ -435,15 +480,21 @@ export class Comparison {
       }
       items[0]?.row.note("quantity", `${omitted}, which stays in stock`);
     }
+
     // A new row keeps its own batch number and dates, unless its goods may have moved from another row.
     const added = items.filter(isAdded);
     const isSeparate = others.size === 0 && totalListed(added) <= listed - totalHeld(shelf.held);
     const counted = isSeparate ? items.filter((it) => !isAdded(it)) : items;
     const counts = await planCounts(this.client, { ...shelf, items: counted }, totalListed(counted));
     if (typeof counts === "string") return reject(counts);
+
     // A row with a quantity of zero was rejected as empty.
-    if (counts.length > 0) for (const { row } of counted) row.problem = undefined;
-    if (isSeparate) for (const { row } of added) this.added.add(row);
+    if (counts.length > 0) {
+      for (const { row } of counted) row.problem = undefined;
+    }
+    if (isSeparate) {
+      for (const { row } of added) this.added.add(row);
+    }
     this.counts.push(...counts);
   }
 }

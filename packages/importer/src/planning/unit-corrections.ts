@@ -48,13 +48,14 @@ async function correctionOf(
   mentions: readonly Mention[],
   parts: OwnParts,
 ): Promise<UnitCorrection | undefined> {
-  const stated = await checkEach(mentions.filter(statesUnit), (it) => {
-    const written = unitIn(it);
-    return written === undefined ? undefined : { ...it, unit: written };
+  const stated = await checkEach(mentions.filter(statesUnit), (mention) => {
+    const written = unitIn(mention);
+    return written === undefined ? undefined : { ...mention, unit: written };
   });
   const differing = stated.filter((it) => !isConvertible(it.unit, part.unit));
   const unit = firstUnit(differing.map((it) => it.unit));
   if (unit === undefined) return undefined;
+
   const label = partLabel(part);
   const before = formatUnit(part.unit);
   const reject = (reason: string) => {
@@ -66,18 +67,19 @@ async function correctionOf(
     );
     return undefined;
   }
+
   // A quantity without a unit disagrees too, because the correction would change its meaning.
   const agreeing = new Set(differing.filter((it) => isConvertible(it.unit, unit)).map((it) => it.row));
-  const other = mentions.find(
-    (it) =>
-      !agreeing.has(it.row) && (!it.fields.isAssembly || it.row.has(it.fields.quantity) || statesUnit(it)),
-  );
+  const dependsOnUnit = (mention: Mention) =>
+    !mention.fields.isAssembly || mention.row.has(mention.fields.quantity) || statesUnit(mention);
+  const other = mentions.find((it) => !agreeing.has(it.row) && dependsOnUnit(it));
   if (other !== undefined) {
     reject(
       `${label} has the unit ${before}, and row ${other.row.number} does not agree with ${formatUnit(unit)}. Give all of its rows one unit. The import can then correct the part, if it is still unused.`,
     );
     return undefined;
   }
+
   const description = `${label} from ${before} to ${formatUnit(unit)}`;
   const rows = mentions.map((it) => it.row);
   if (rows[0]?.raw("partUnits") === "correct") {

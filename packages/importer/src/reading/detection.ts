@@ -140,17 +140,20 @@ export class Detection {
     this.kind = kind;
     this.given = given;
     this.columns = columnsOf(table);
+
     const system = SYSTEMS.find(({ signature }) => this.columns.some((it) => rankIn(signature, it.key) >= 0));
     const hasCodes = this.columns.some((column) => mostly(column, (it) => CODE_AND_NAME.test(it)));
     this.system = system?.name ?? (hasCodes ? "Odoo" : undefined);
+
     const own = system?.fields[kind] ?? {};
     for (const field of fields) {
-      const exact =
-        kind === "bills" && /^(part|partName|revision|variants|basis)$/.test(field) ? "" : keyOf(field);
+      const isAmbiguous = kind === "bills" && /^(part|partName|revision|variants|basis)$/.test(field);
+      const exact = isAmbiguous ? "" : keyOf(field);
       const found = this.find(field, own[field] ?? `${exact} ${SYNONYMS[kind][field] ?? ""}`);
       this.proposed.set(field, IDENTIFIERS.includes(field) ? found : found.slice(0, 1));
       if (field === "quantity" || field === "unit") this.askIfRivals(field, found);
     }
+
     this.detectBoard();
     if (own[subjectOf(kind)] === undefined) this.detectSubject();
     if (fields.includes("quantity")) this.detectQuantity();
@@ -345,6 +348,7 @@ export class Detection {
         this.columns.filter((it) => it.name === "part"),
       );
     }
+
     const used = [
       "designators",
       "value",
@@ -356,31 +360,32 @@ export class Detection {
     const isFree = ({ name }: Column) => !used.some((it) => this.columnsFor(it).includes(name));
     const numbers = this.find(field, NUMBERS).filter(isFree);
     const names = this.find(field, NAMES).filter(isFree).slice(0, 2);
-    const exact = this.columns.filter(
-      (it) =>
-        isFree(it) && (it.name === field || (this.kind.endsWith("parts") && it.name.toLowerCase() === field)),
-    );
+    const hasFieldName = ({ name }: Column) =>
+      name === field || (this.kind.endsWith("parts") && name.toLowerCase() === field);
+    const exact = this.columns.filter((it) => isFree(it) && hasFieldName(it));
+
     const preferred = this.has("part") ? components : components.filter((it) => rankIn(NAMES, it.key) < 0);
     const ids = numbers.length === 0 ? this.otherNumbers(field) : [];
     const found = [exact, preferred, [...numbers, ...ids, ...names]].find((it) => it.length > 0) ?? [];
     this.proposed.set(field, found);
+
     const [first] = found;
     const nameField = field === "component" ? "componentName" : "name";
     if (!this.has(nameField)) {
       this.proposed.set(nameField, names.filter((it) => it !== first && !isNumeric(it)).slice(0, 1));
     }
     if (first === undefined || this.given.has(field)) return;
+
     const id = found.find((it) => it.key === "productid");
-    const code = numbers.length + exact.length + components.length === 0 && this.codeBefore(first);
+    const hasOnlyNames = numbers.length + exact.length + components.length === 0;
+    const code = hasOnlyNames && this.codeBefore(first);
     if (code) {
       this.ask(field, "Which column has the part number?", [code, first]);
     } else if (field === "number" && id && id !== first) {
       this.ask(field, "Which column do your bills and stock lists use to name a part?", [id, first]);
     } else {
-      this.askIfRivals(
-        field,
-        found.filter((it) => it.key === first.key),
-      );
+      const rivals = found.filter((it) => it.key === first.key);
+      this.askIfRivals(field, rivals);
     }
   }
 
@@ -430,6 +435,7 @@ export class Detection {
     const isOutline = (column: Column) =>
       isPosition(column) && column.values.some((it, at) => it === `${column.values[at - 1]}.1`);
     if (!this.has("level")) this.proposed.set("level", this.columns.filter(isOutline).slice(0, 1));
+
     // A plain "Revision" belongs to the part whose column has a plain name too.
     const isParentPlain = this.columnsFor("part").some((it) => rankIn(POSSIBLE_PARENTS, keyOf(it)) >= 0);
     if (isParentPlain && !this.has("partName")) {
@@ -438,9 +444,16 @@ export class Detection {
     if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0]) {
       this.proposed.delete("componentName");
     }
+
     const owner = isParentPlain ? "revision" : "componentRevision";
     if (!this.has(owner)) this.proposed.set(owner, this.find(owner, "rev(ision)?").slice(0, 1));
+
+    this.askIfLinesExpire();
+  }
+
+  private askIfLinesExpire(): void {
     if (this.has("validUntil") || this.given.has("validUntil")) return;
+
     const dates = this.columns.filter(
       (column) =>
         /^column|end|until|expir|obsol|bis$|^to|to$|out$/.test(column.key) &&

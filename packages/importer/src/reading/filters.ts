@@ -44,16 +44,14 @@ function parseCondition(text: string): Condition {
   const [, column, operator = "", rest = ""] = /^([^=!<>]+)(!=|[<>]=?|=)(.*)$/.exec(text) ?? [];
   const value = rest.trim();
   const isOrder = /[<>]/.test(operator);
-  if (
-    column === undefined ||
-    text.length > CONDITION_LENGTH_MAX ||
-    (isOrder && !/^(-?\d+(\.\d+)?|\d{4}-\d\d-\d\d)$/.test(value))
-  ) {
+  const isComparable = !isOrder || /^(-?\d+(\.\d+)?|\d{4}-\d\d-\d\d)$/.test(value);
+  if (column === undefined || text.length > CONDITION_LENGTH_MAX || !isComparable) {
     throw new InputError(
       `${JSON.stringify(text)} is not a condition`,
       "Write Status=Active|New, Type!=Service, Qty>0 or Date>=2027-01-31. EndDate= keeps the rows whose cell is empty.",
     );
   }
+
   const values = new Set(value.split("|").map((it) => it.trim().toLowerCase()));
   return {
     text,
@@ -61,9 +59,13 @@ function parseCondition(text: string): Condition {
     matches(cell, notation) {
       const isEmpty = EMPTY.test(cell);
       if (!isOrder) {
-        return (values.has(cell.toLowerCase()) || (isEmpty && values.has(""))) === (operator === "=");
+        const isListed = values.has(cell.toLowerCase()) || (isEmpty && values.has(""));
+        return operator === "=" ? isListed : !isListed;
       }
-      return !isEmpty && operator.includes("<=>".charAt(Math.sign(compare(cell, value, notation)) + 1));
+      if (isEmpty) return false;
+
+      const relation = "<=>".charAt(Math.sign(compare(cell, value, notation)) + 1);
+      return operator.includes(relation);
     },
   };
 }
@@ -71,6 +73,14 @@ function parseCondition(text: string): Condition {
 export function parseConditions(texts: readonly string[]): readonly Condition[] {
   if (texts.length <= CONDITIONS_MAX) return texts.map(parseCondition);
   throw new InputError(`the import has more than ${CONDITIONS_MAX} conditions`, "Use fewer conditions.");
+}
+
+function repeatsHeader({ source }: Row, header: Table["header"]): boolean {
+  return source.cells.every((cell, at) => cell === "" || cell.trim() === header[at]);
+}
+
+function hasPartDetails(row: Row): boolean {
+  return ["quantity", "serial", "name", "supplierPart", "substitute"].some((it) => row.has(it));
 }
 
 /** Leaves out titles, totals and repeated headers. */
@@ -83,25 +93,23 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
     kind !== "serials" &&
     !/\d/.test(row.raw("quantity")) &&
     (kind === "bills" || row.cells.has("quantity"));
+
   const isTotal =
     TOTAL.test(subject) ||
     ["location", "batch"].some((it) => TOTAL.test(row.raw(it)) && /total|summe|gesamt/i.test(row.raw(it))) ||
     ((subject === "" || lacksQuantity) && cells.some((it) => TOTAL.test(it)));
   // A part number without a quantity is an incomplete line.
   const isTitle = subject === "" || (lacksQuantity && (/\s/.test(subject) || !/\d/.test(subject)));
-  if (
-    isTotal ||
-    (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first))
-  ) {
+  const isCaption =
+    first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first);
+
+  if (isTotal || isCaption) {
     row.exclude("", TOTAL_REASON);
-  } else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at])) {
+  } else if (cells.length > 1 && repeatsHeader(row, header)) {
     row.exclude("", "the row repeats the header");
   } else if (cells.length === 1 && header.length > 2 && isTitle && !row.has("serial")) {
     row.exclude("", "the row has only a title");
-  } else if (
-    subject === "" &&
-    !["quantity", "serial", "name", "supplierPart", "substitute"].some((it) => row.has(it))
-  ) {
+  } else if (subject === "" && !hasPartDetails(row)) {
     row.exclude("", "the row names no part");
   }
 }
@@ -176,8 +184,7 @@ export function rejectHistories(rows: readonly Row[], kind: Kind): void {
   }
 }
 
-/** Leaves out the lines that are not in the product on `today`. */
-export function excludeUnusedLine(row: Row, today: string): void {
+function excludeIfNotFitted(row: Row): void {
   if (/mixed|,|[a-z]\d/i.test(row.raw("omit"))) {
     row.fail("omit", "only some of the components may be fitted. List them in separate rows.");
   }
@@ -187,12 +194,9 @@ export function excludeUnusedLine(row: Row, today: string): void {
   if (row.source.cells.some((it) => NOT_FITTED.test(it.trim()))) {
     row.exclude("", "the component is not fitted");
   }
-  for (const field of ["include", "isCurrent"]) {
-    if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
-  }
-  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0") {
-    row.exclude("", "the row names the product itself, and needs no correction");
-  }
+}
+
+function excludeIfNotValidOn(row: Row, today: string): void {
   const hasEnd =
     row.has("validUntil") &&
     !/^(31.12|12.31).99$/.test(row.raw("validUntil")) &&
@@ -201,6 +205,21 @@ export function excludeUnusedLine(row: Row, today: string): void {
   if (row.has("validFrom") && row.day("validFrom") > today) {
     row.exclude("validFrom", "the line is not valid yet");
   }
+}
+
+/** Leaves out the lines that are not in the product on `today`. */
+export function excludeUnusedLine(row: Row, today: string): void {
+  excludeIfNotFitted(row);
+
+  for (const field of ["include", "isCurrent"]) {
+    if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
+  }
+  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0") {
+    row.exclude("", "the row names the product itself, and needs no correction");
+  }
+
+  excludeIfNotValidOn(row, today);
+
   if (row.has("variants")) {
     row.reject(
       "variants",

@@ -126,9 +126,11 @@ function sameNameQuestions(rows: readonly Row[], field: string, detection: Detec
     const difference = differenceIn(group, details);
     return difference ? [{ group, difference, name: JSON.stringify(group[0].raw(field)) }] : [];
   });
+
   const [first] = clashes;
   const answer = rows[0]?.raw("sameName");
   if (first === undefined || answer === "merge") return [];
+
   if (answer === "refuse") {
     for (const { group, name, difference } of clashes) {
       for (const row of group) {
@@ -137,6 +139,7 @@ function sameNameQuestions(rows: readonly Row[], field: string, detection: Detec
     }
     return [];
   }
+
   const others =
     clashes.length > 1 ? ` The same applies to ${counted(clashes.length - 1, "other name")}.` : "";
   const text = `Several rows have the name ${first.name} and no part number. However, ${first.difference}.${others} Are rows with the same name the same part?`;

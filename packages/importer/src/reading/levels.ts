@@ -97,24 +97,34 @@ function excludeRepeats(assemblies: readonly Line[]): void {
   }
 }
 
+/** A database table can have levels without being in the order of the tree. */
+function isInTreeOrder(lines: readonly Line[]): boolean {
+  return lines.every(({ row, parent }) => {
+    if (!parent) return true;
+    const part = row.raw("part");
+    return part === parent.row.raw("component") || part === parent.row.raw("part");
+  });
+}
+
+/** Whether the quantities of an assembly's lines could be totals for all of its copies. */
+function couldBeTotals({ row, children }: Line): boolean {
+  return children.every((it) => isDivisible(it) || countOf(it) % countOf(row) === 0);
+}
+
 /** With `isPerParent`, the exporting system is known to list nested lines for one parent. */
 export function resolveLevels(rows: readonly Row[], isPerParent: boolean): readonly Question[] {
   const hasParents = new Set(rows.map((it) => it.raw("part"))).size > 1;
   if (hasParents && !rows.every((it) => it.has("level"))) return [];
+
   const lines = linesOf(rows);
-  // A database table can have levels without being in the order of the tree.
-  const nested = lines.flatMap(({ row, parent }) =>
-    parent ? [{ part: row.raw("part"), above: parent.row }] : [],
-  );
-  const isTree = nested.every(
-    ({ part, above }) => part === above.raw("component") || part === above.raw("part"),
-  );
-  if (!isTree && !isPerParent) return [];
+  if (!isInTreeOrder(lines) && !isPerParent) return [];
+
   const tops = lines.filter((it) => it.parent === undefined);
   const isProduct = ({ row, depth, children }: Line) =>
     children.length > 0 &&
     countOf(row) === 1 &&
     (row.has("part") ? row.raw("part") === row.raw("component") : depth === 0 || tops.length === 1);
+
   for (const { row, parent } of lines) {
     if (parent === undefined) continue;
     attach(row, parent.row);
@@ -125,12 +135,12 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
   if (tops.every(isProduct)) {
     for (const { row } of tops) row.exclude("", "the row names the product itself, and needs no correction");
   }
+
   const assemblies = lines.filter((it) => it.children.some((row) => row.exclusion === undefined));
   excludeRepeats(assemblies);
+
   const multiples = assemblies.filter((it) => countOf(it.row) !== 1);
-  const couldBeTotals = multiples.every(({ row, children }) =>
-    children.every((it) => isDivisible(it) || countOf(it) % countOf(row) === 0),
-  );
+  const isAmbiguous = multiples.length > 0 && multiples.every(couldBeTotals);
   const isAnswered = BASIS.choices.some((it) => it.value === rows[0]?.raw("basis"));
-  return multiples.length > 0 && couldBeTotals && !isPerParent && !isAnswered ? [BASIS] : [];
+  return isAmbiguous && !isPerParent && !isAnswered ? [BASIS] : [];
 }

@@ -250,14 +250,17 @@ export function readMapping(layout: Layout, source: Source) {
   const root = ConfigSection.parse(name, text, "See docs/guide/how-to/import-data.md for the format.");
   const kinds = KINDS.filter((it) => root.has(it));
   if (kinds.length > 0 && !kinds.includes(layout.kind)) root.missing(layout.kind);
+
   const section = root.section(layout.kind);
   const decimal = root.choice("decimal", DECIMAL_MARKS);
   const dates = root.choice("dates", DATE_ORDERS);
+
   const mayBeCutList = layout.kind === "bills" || layout.kind === "stock";
   const fields = [...fieldsOf(layout), ...(mayBeCutList ? CUT_LIST_FIELDS : []), ...ANSWER_FIELDS];
   const named = assignmentsIn(source.columns ?? [], fields);
   const defaults = assignmentsIn(source.defaults ?? [], fields);
   const uses = (layout.kind === "stock" && section.texts("otherQuantities")) || [];
+
   const rules = new Map(
     fields.map((field): [string, Rule] => {
       const rule = ruleOf(section.section("fields"), field);
@@ -267,6 +270,7 @@ export function readMapping(layout: Layout, source: Source) {
       return [field, { ...rule, from, default: value === "-" ? undefined : value }];
     }),
   );
+
   return {
     root,
     rules,

@@ -57,18 +57,17 @@ export function dateMeanings(text: string, dates?: Notation["dates"]): readonly 
     .slice(0, VALUE_LENGTH_MAX)
     .replaceAll(/\s+/g, " ")
     .replace(/(T|,? )\d{1,2}:\d\d.*$/, "");
+
   const yearFirst = /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$/.exec(date) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(date);
   if (yearFirst !== null) return calendarDates(...yearFirst.slice(1));
-  const named = /^(\d\d?)[-/. ]*(\p{L}{3})\p{L}*[-/., ]*(\d{4}|\d\d)$/u.exec(
-    date.toLowerCase().replace(/^(\p{L}+)\.? (\d\d?),? /u, "$2 $1 "),
-  );
+
+  const dayBeforeMonth = date.toLowerCase().replace(/^(\p{L}+)\.? (\d\d?),? /u, "$2 $1 ");
+  const named = /^(\d\d?)[-/. ]*(\p{L}{3})\p{L}*[-/., ]*(\d{4}|\d\d)$/u.exec(dayBeforeMonth);
   if (named !== null) {
-    return calendarDates(
-      named[3],
-      String(MONTHS.findIndex((it) => it.includes(named[2] ?? "")) + 1),
-      named[1],
-    );
+    const month = MONTHS.findIndex((it) => it.includes(named[2] ?? "")) + 1;
+    return calendarDates(named[3], String(month), named[1]);
   }
+
   // 27-01-31 could also start with the year.
   const [, first, second, year] =
     /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})$/.exec(date) ?? /^(\d\d?)[/.](\d\d?)[/.](\d\d)$/.exec(date) ?? [];

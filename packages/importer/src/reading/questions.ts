@@ -85,6 +85,15 @@ async function laterQuestions<T extends Answers>(
   return all.slice(first.length);
 }
 
+/** The question, with the option values that answer it. */
+function describeOpenQuestion(question: Question): string {
+  const choices = [
+    ...question.choices.map(({ value, label }) => (label === value ? value : `${value} (${label})`)),
+    ...(question.allowsOtherValues ? ["VALUE"] : []),
+  ];
+  return `${question.text} Set the option "${question.option}" to one of: ${choices.map((it) => prefixOf(question) + it).join("; ")}.`;
+}
+
 /** Asks the user, or fails with the options that answer these questions and the later ones. */
 export async function askAll<T extends Answers>(
   client: TaskClient,
@@ -99,16 +108,10 @@ export async function askAll<T extends Answers>(
   if (values !== undefined) {
     return questions.reduce((sum, it, at) => withAnswer(sum, it, values[at] ?? ""), answers);
   }
+
   const all = [...questions, ...(await findLater())];
-  const lines = all.map((question) => {
-    const choices = [
-      ...question.choices.map(({ value, label }) => (label === value ? value : `${value} (${label})`)),
-      ...(question.allowsOtherValues ? ["VALUE"] : []),
-    ];
-    return `${question.text} Set the option "${question.option}" to one of: ${choices.map((it) => prefixOf(question) + it).join("; ")}.`;
-  });
   throw new InputError(
     `the file leaves ${all.length === 1 ? "a question" : `${all.length} questions`} open, so nothing was written`,
-    lines.join("\n"),
+    all.map(describeOpenQuestion).join("\n"),
   );
 }

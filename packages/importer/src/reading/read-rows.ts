@@ -101,19 +101,32 @@ async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
   return { ...chosen, questions: [question] };
 }
 
+function repeatsKey(rows: readonly Row[], key: string): boolean {
+  return rows.some((row, at) => row.has(key) && row.raw(key) === rows[at - 1]?.raw(key));
+}
+
+function hasTreeRoot(rows: readonly Row[], key: string): boolean {
+  return rows.some((it) => !it.has(key) && it.raw("level") === "0");
+}
+
+/** Copies the cells of these fields, except where the row has a value of its own. */
+function inheritCells(row: Row, head: Row, fields: readonly string[]): void {
+  for (const [field, cell] of head.cells) {
+    if (fields.includes(field) && (row.cells.get(field)?.isDefault ?? true)) row.cells.set(field, cell);
+  }
+}
+
 /** Some systems export the shared fields only in the first row of a bill or an order. Returns each row's first row. */
 function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detection): ReadonlyMap<Row, Row> {
   const heads = new Map<Row, Row>();
   if (shared === undefined) return heads;
+
   const [key] = shared;
   const hasRecords = (system === "Odoo" || system === "ERPNext") && rows.some((it) => !it.has(key));
   // In a file that repeats the key, an empty cell is a mistake or the top of a tree.
-  if (
-    !hasRecords &&
-    rows.some((it, at) => (it.has(key) ? it.raw(key) === rows[at - 1]?.raw(key) : it.raw("level") === "0"))
-  ) {
-    return heads;
-  }
+  if (!hasRecords && (repeatsKey(rows, key) || hasTreeRoot(rows, key))) return heads;
+
+  const inherited = [...shared, "isCurrent", "due"];
   let head: Row | undefined;
   for (const row of rows) {
     if (row.has(key)) {
@@ -122,11 +135,7 @@ function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detectio
       if (hasRecords && !row.has("bill")) row.set("bill", String(row.number));
     } else if (head !== undefined) {
       heads.set(row, head);
-      for (const [field, cell] of head.cells) {
-        if ([...shared, "isCurrent", "due"].includes(field) && (row.cells.get(field)?.isDefault ?? true)) {
-          row.cells.set(field, cell);
-        }
-      }
+      inheritCells(row, head, inherited);
     }
   }
   return heads;
@@ -154,10 +163,18 @@ async function applyConditions(
   }
 }
 
+/** The file's name without its directory, its extension and words such as "BOM". */
+function productNameIn(path: string): string {
+  const fileName = path.split(/[/\\]/).at(-1) ?? "";
+  const stem = fileName.replace(/\.\w+$/, "");
+  return stem.replaceAll(WORDS_FOR_BILL, "").replaceAll(/^[-_. ]+|[-_. ]{1,8}$/g, "");
+}
+
 /** Only a circuit board's file is certain to describe one product. */
 function nameProduct(rows: readonly Row[], table: Table, detection: Detection): readonly Question[] {
   const unnamed = rows.filter((it) => !it.has("part"));
   if (unnamed.length === 0 || detection.has("part")) return [];
+
   const assemblies = new Set(unnamed.map((it) => it.raw("bill")));
   const bill = unnamed[0]?.cells.get("bill");
   if (bill && detection.system === "InvenTree" && assemblies.size > 1) {
@@ -166,12 +183,8 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
       `Export it with the assemblies' IPNs, or import one bill at a time by setting the option "where", as in ${bill.column}=${bill.text}.`,
     );
   }
-  const stem =
-    table.name
-      .split(/[/\\]/)
-      .at(-1)
-      ?.replace(/\.\w+$/, "") ?? "";
-  const name = stem.replaceAll(WORDS_FOR_BILL, "").replaceAll(/^[-_. ]+|[-_. ]{1,8}$/g, "");
+
+  const name = productNameIn(table.name);
   if (table.header[0] === REASON_COLUMN || !detection.isBoard || !/\p{L}/u.test(name)) {
     return [
       defaultQuestion(
@@ -181,6 +194,7 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
       ),
     ];
   }
+
   for (const row of unnamed) row.set("part", name);
   unnamed[0]?.note(
     "part",

@@ -55,12 +55,14 @@ async function parseRecords(name: string, content: string) {
   const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
   const text = content.slice(directive.length);
   const delimiter = named ?? separatorOf(text);
+
   if (Math.max(countOf("\n", text), countOf("\r", text)) > LINES_MAX) {
     throw new InputError(`${name} has more than ${LINES_MAX} lines`, SPLIT);
   }
   if (countOf(delimiter, text) > CELLS_MAX) {
     throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
   }
+
   try {
     // Some of KiCad's generators put a space between a comma and a quote.
     const isSpaced = delimiter === "," && /^[^"\n]{1,200}, "/m.test(text);

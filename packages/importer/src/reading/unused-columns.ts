@@ -117,37 +117,43 @@ function isSequence(values: readonly string[]): boolean {
   return values.length > 2 && steps.size === 1 && Math.min(...steps) > 0;
 }
 
-function hasLengths({ rows, table }: Inspected, counted: readonly Row[], column: Column): boolean {
-  const filled = { ...column, values: valuesIn(counted, column).filter((it) => /[1-9]/.test(it)) };
-  const [name, unit = ""] = splitHeader(column.name);
-  const isDimension = OTHER_DIMENSION.test(column.key);
-  if (
-    mostly(filled, (it) => isLength(splitLength(it)[1]) || /^\d[\d ./'′-]*['"′″]$/.test(it)) &&
-    !isDimension
-  ) {
-    return true;
-  }
-  if (!mostly(filled, (it) => NUMBER.test(it) && dateMeanings(it).length === 0)) return false;
-  if (LENGTH_NAME.test(column.key)) return true;
-  if (OTHER_AMOUNT.test(column.key) || isColumnName(name) || /[$€£%]/.test(column.name)) return false;
-  if (unit !== "") return isLength(unit) && !isDimension;
-  if (isSequence(valuesIn(rows, column))) return false;
-  // A unit such as "ft" may describe this column instead of the quantity.
+/** A unit such as "ft" may describe this column instead of the quantity. */
+function isDescribedByUnit({ rows, table }: Inspected, column: Column): boolean {
   const withValue = rows.filter((it) => /[1-9]/.test(cellIn(it, column)));
   const measured = withValue.filter((it) => isLength(unitOf(it)));
   const isBeforeUnit = table.header[column.at + 1] === rows[0]?.cells.get("unit")?.column;
-  if (
-    measured.length > 0 &&
-    measured.every(isCount) &&
-    (isBeforeUnit || measured.length === withValue.length)
-  ) {
-    return true;
-  }
-  // Pieces of different lengths would be added up.
+  return (
+    measured.length > 0 && measured.every(isCount) && (isBeforeUnit || measured.length === withValue.length)
+  );
+}
+
+/** Whether the lines of one component in one bill have different values in the column. */
+function variesWithinComponent(counted: readonly Row[], column: Column): boolean {
   const lines = counted.filter((it) => it.has("component") && !it.cells.has("level"));
   const groups = groupsOf(lines, (it) => `${it.raw("part")}\n${it.raw("component")}`);
+  return groups.some((it) => new Set(valuesIn(it, column)).size > 1);
+}
+
+function hasLengths(inspected: Inspected, counted: readonly Row[], column: Column): boolean {
+  const filled = { ...column, values: valuesIn(counted, column).filter((it) => /[1-9]/.test(it)) };
+  const [name, unit = ""] = splitHeader(column.name);
+  const isDimension = OTHER_DIMENSION.test(column.key);
+
+  const isWrittenAsLength = (text: string) =>
+    isLength(splitLength(text)[1]) || /^\d[\d ./'′-]*['"′″]$/.test(text);
+  if (mostly(filled, isWrittenAsLength) && !isDimension) return true;
+  if (!mostly(filled, (it) => NUMBER.test(it) && dateMeanings(it).length === 0)) return false;
+
+  if (LENGTH_NAME.test(column.key)) return true;
+  if (OTHER_AMOUNT.test(column.key) || isColumnName(name) || /[$€£%]/.test(column.name)) return false;
+  if (unit !== "") return isLength(unit) && !isDimension;
+
+  if (isSequence(valuesIn(inspected.rows, column))) return false;
+  if (isDescribedByUnit(inspected, column)) return true;
+
+  // Pieces of different lengths would be added up.
   const isRising = filled.values.every((it, at) => at === 0 || Number(it) > Number(filled.values[at - 1]));
-  return !isDimension && !isRising && groups.some((it) => new Set(valuesIn(it, column)).size > 1);
+  return !isDimension && !isRising && variesWithinComponent(counted, column);
 }
 
 function lengthQuestions(inspected: Inspected, unused: readonly Column[]): readonly Question[] {

@@ -199,6 +199,7 @@ export function detectNotation(
     rows.flatMap((row) =>
       fields.filter((it) => row.has(it) && !row.cells.get(it)?.isNumber).map((it) => row.raw(it)),
     );
+
   // Other columns could mislead: revision 1.2 says nothing about the decimal mark.
   const hintsIn = (name: RegExp) => {
     const isHint = header.map((it) => name.test(it));
@@ -208,13 +209,16 @@ export function detectNotation(
         source.cells.filter((_, at) => isHint[at] && !source.isNumber?.[at]).map((it) => it.trim()),
       );
   };
+
   const decimal = detectDecimalMark(
     [...textsOf(NUMBER_FIELDS).map((it) => splitAmount(it)[0]), ...otherNumbers],
     hintsIn(/price|cost|preis/i).map((it) => it.replace(CURRENCY, "")),
   );
   const dates = detectDateOrder(textsOf(DATE_FIELDS), hintsIn(/date|datum/i));
+
   const notation = { decimal: given.decimal ?? decimal.found, dates: given.dates ?? dates.found };
   for (const row of rows) row.notation = notation;
+
   return (["decimal", "dates"] as const).flatMap((option) => {
     const { question } = { decimal, dates }[option];
     return question && given[option] === undefined ? [{ ...question, option }] : [];

@@ -37,8 +37,10 @@ export async function performForEach(
       return { id, name: name ?? shortIdText(id) };
     }),
   );
+
   const value = named.map((it) => it.name).join(", ");
   await client.confirmNow({ title: task.summary, lines: [{ label: `${ids.length} selected`, value }] });
+
   const failures: string[] = [];
   let requested = 0;
   for (const [done, { id, name }] of named.entries()) {
@@ -51,6 +53,7 @@ export async function performForEach(
       else failures.push(`${name}: ${error.message}. ${error.advice}`.trim());
     }
   }
+
   const done = `${ids.length - failures.length - requested} of ${ids.length} done`;
   const outcome = requested > 0 ? `${done}, ${requested} sent for approval` : done;
   if (failures.length > 0) {

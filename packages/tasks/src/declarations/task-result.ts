@@ -99,6 +99,7 @@ export async function performTask(
     const signer = await signingClient(declaration, input);
     return await signer.hasEffects(await signer.runId(declared.name, await input.identity()));
   };
+
   const request = { task: declared.name, entries, inputWith, isUnfinished };
   const performed = await withSavedNames(client, request, (input) =>
     runTask(declaration, input, async (result, values) => {
@@ -106,11 +107,9 @@ export async function performTask(
       const outcome = { client, input: values, result };
       const written =
         typeof write === "string" ? write : await write({ ...outcome, shown: await input.displayed() });
-      const {
-        message,
-        next = [],
-        failure,
-      }: TaskReport = typeof written === "string" ? { message: written } : written;
+      const report: TaskReport = typeof written === "string" ? { message: written } : written;
+      const { message, next = [], failure } = report;
+
       const outputs = outputsOf(declared);
       const data = { ...outcome, report: written };
       const fields = jsonOf(outputs, data);
@@ -118,6 +117,7 @@ export async function performTask(
       return { result, data, report: { message, next, failure, fields, details } };
     }),
   );
+
   if (performed.report.failure !== undefined) throw performed.report.failure;
   return performed;
 }

@@ -53,18 +53,22 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
   const { order, outcome, payouts, maker, address, item } = await readPurchase(client, id);
   const { terms, ruling } = order;
   const money = (amount: number) => client.money(amount, terms.currency);
+
   // Until the order ends, its payouts are only expected.
   const refunds = payouts.filter(({ purpose }) => purpose === "refund" || purpose === "early refund");
   const refund = outcome === undefined ? 0 : payoutTotal(refunds);
   const fee =
     outcome?.kind === "settled" && ruling !== undefined ? bpsOf(terms.arbiterFee, outcome.feeOnBuyerBps) : 0;
+
   const rows = await Promise.all(
     orderPriceLines(terms).map(async (it) => [it.label, await money(it.amount)]),
   );
   if (refund > 0) rows.push(["Refunded", `-${await money(refund)}`]);
   if (fee > 0) rows.push(["Arbiter's fee, from the deposit", await money(fee)]);
+
   const deposit = terms.arbiterFee - fee;
   const depositNote = `A refundable deposit of ${await money(deposit)} ${outcome ? "was returned" : "is also held"}, and is not part of the total.`;
+
   return {
     title: "Receipt",
     fileName: `receipt-${shortId("ordr", id)}.pdf`,

@@ -85,9 +85,9 @@ export async function recallNotices(
 ): Promise<readonly PrintedDocument[]> {
   const { record, rows, gap } = await recalledDeliveries(client, recall);
   if (gap !== undefined) client.warn(gap);
-  const customers = [...Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()].filter((own) =>
-    own.some(isOutstanding),
-  );
+
+  const byCustomer = Map.groupBy(rows, (it) => bytesToKey(it.partner));
+  const customers = [...byCustomer.values()].filter((own) => own.some(isOutstanding));
   if (record.status !== "OPEN" || customers.length === 0) {
     throw new InputError(
       "none of your outside customers has goods of this recall",
@@ -96,6 +96,7 @@ export async function recallNotices(
     );
   }
   if (record.isSpreading) client.warn(STILL_SPREADING);
+
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];
   for (const own of customers) {

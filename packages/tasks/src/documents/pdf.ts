@@ -258,26 +258,28 @@ export async function documentToPdf(
   const pdf = await PDFDocument.create();
   pdf.setTitle(title);
   const writer = new Writer(pdf, fallback);
+
   writer.row(FULL_WIDTH, [title], TITLE);
   writer.skip(ROW_GAP);
   for (const [label, value] of Object.entries(facts)) {
     if (value) writer.row(FACT_COLUMNS, [label, value], BODY);
   }
+
   writer.skip(SECTION_GAP);
   const headings = Object.keys(parties);
   const columns = headings.map(() => ({ width: 1 / headings.length }));
   writer.row(columns, headings, BOLD);
-  writer.row(
-    columns,
-    Object.values(parties).map((it) => it.join("\n")),
-    BODY,
-  );
+  const addresses = Object.values(parties).map((it) => it.join("\n"));
+  writer.row(columns, addresses, BODY);
+
   for (const table of tables.filter((it) => it.rows.length > 0 || it.total)) {
     writer.skip(SECTION_GAP);
     writer.table(table);
   }
+
   writer.skip(SECTION_GAP);
   for (const note of notes) writer.row(FULL_WIDTH, [note], SMALL);
+
   writer.numberPages();
   return { bytes: await pdf.save(), isComplete: writer.isComplete };
 }

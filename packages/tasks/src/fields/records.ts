@@ -56,6 +56,11 @@ export interface RecordOptions<Kind extends IdKind, V> {
   ) => Promise<{ readonly id: Id<Kind> }>;
 }
 
+function otherNamesHint(kind: IdKind): string {
+  if (isTitledKind(kind)) return ", or the title of its design";
+  return isNamedKind(kind) ? ", or its name" : "";
+}
+
 export function record<Kind extends IdKind, V>(
   entity: Entity<Id<Kind>, V>,
   options: RecordOptions<Kind, V> = {},
@@ -64,7 +69,7 @@ export function record<Kind extends IdKind, V>(
   const kind = kindOf(entity);
   const {
     label = noun.replace(/^./, (it) => it.toUpperCase()),
-    hint = `The ${noun}'s id or id prefix${isTitledKind(kind) ? ", or the title of its design" : isNamedKind(kind) ? ", or its name" : ""}`,
+    hint = `The ${noun}'s id or id prefix${otherNamesHint(kind)}`,
     where = () => true,
     display = (id) => shortId(kind, id),
     find = (text, { client }, fits) => resolve(client, entity, text, { where: fits }),

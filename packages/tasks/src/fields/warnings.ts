@@ -42,6 +42,7 @@ export async function acknowledgementFor(
     hasFailed: hasFailedInspection(state, record),
   }));
   const { recalls: found, reasons, checked } = await verifyAuthenticity(client.light, { unit });
+
   const { serial } = record;
   const recalled = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
   const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
@@ -50,6 +51,7 @@ export async function acknowledgementFor(
   if (record.isUnserviceable) {
     notes.push(`${serial} or one of its parts needs an inspection, or has an expired or unknown life.`);
   }
+
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
   if (!acknowledgeWarnings) {
@@ -60,6 +62,7 @@ export async function acknowledgementFor(
       { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
     );
   }
+
   await show({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
   return marks;
 }

@@ -176,6 +176,7 @@ export async function recordOptions(
 ): Promise<readonly PickerOption[]> {
   if (onlyOptions) return bestMatches(await onlyOptions(client), text, (it) => [it.label, it.value]);
   if (entity.idKind === undefined) return [];
+
   const viewer = await viewerOf(client);
   const rows = await findRows(client, entity.idKind, text, prefersDesigns);
   const offer = async (row: Row) => {
@@ -185,6 +186,7 @@ export async function recordOptions(
     const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
     return { ...row, name, key: id, proven: record };
   };
+
   let fitting: readonly NonNullable<Awaited<ReturnType<typeof offer>>>[] = [];
   for (const batch of batchesOf(rows, OPTIONS_MAX)) {
     const offered = await Promise.all(batch.map((it) => offer(it).catch(ignoreDenial)));
@@ -192,41 +194,45 @@ export async function recordOptions(
     if (isWholeBatch) fitting = await oneLotPerBatch(client, fitting);
     if (fitting.length >= OPTIONS_MAX) break;
   }
+
   const warnings = await readWarnings(
     client.api,
     fitting.map((it) => it.id),
   );
   const steps = new Map<string, string | undefined>();
   if (takesBatchNumber) {
-    for (const it of fitting) {
-      steps.set(it.id, await describeSteps(client, toId("lot", it.key), Object(it.proven)));
+    for (const row of fitting) {
+      steps.set(row.id, await describeSteps(client, toId("lot", row.key), Object(row.proven)));
     }
   }
-  const optionsFor = async (it: (typeof fitting)[number]): Promise<readonly PickerOption[]> => {
+
+  const optionsFor = async (row: (typeof fitting)[number]): Promise<readonly PickerOption[]> => {
     const namesakes =
-      entity.idKind === "lot" && it.name ? fitting.filter(({ name }) => name === it.name) : [it];
+      entity.idKind === "lot" && row.name ? fitting.filter((it) => it.name === row.name) : [row];
     const hasNamesakes = namesakes.length > 1;
     const isByNumber =
       hasNamesakes &&
       takesBatchNumber &&
       areInterchangeable(namesakes.map(({ proven }) => Object(proven))) &&
-      namesakes.every(({ id }) => steps.get(id) === steps.get(it.id));
-    if (isByNumber && it !== namesakes[0]) return [];
-    const record = isWholeBatch || isByNumber ? await asWholeBatch(client, it.key, it.proven) : it.proven;
-    const option = optionOf(
-      it,
-      (await factsOf(client, entity.idKind ?? "", record).catch(ignoreDenial)) ?? [],
-    );
-    const ids = isByNumber ? namesakes.map(({ id }) => id) : [it.id];
+      namesakes.every(({ id }) => steps.get(id) === steps.get(row.id));
+    if (isByNumber && row !== namesakes[0]) return [];
+
+    const record = isWholeBatch || isByNumber ? await asWholeBatch(client, row.key, row.proven) : row.proven;
+    const facts = await factsOf(client, entity.idKind ?? "", record).catch(ignoreDenial);
+    const option = optionOf(row, facts ?? []);
+
+    const ids = isByNumber ? namesakes.map(({ id }) => id) : [row.id];
     const labels = new Set(warningsOf(warnings, ids).map(({ kind }) => WARNING_LABELS[kind]));
-    const detail = [...labels, steps.get(it.id), option.detail].filter(Boolean).join(" · ");
+    const detail = [...labels, steps.get(row.id), option.detail].filter(Boolean).join(" · ");
     if (isByNumber) return [{ ...option, detail, value: option.label }];
-    return [
-      { ...option, detail, label: hasNamesakes ? `${option.label} (${shortIdText(it.id)})` : option.label },
-    ];
+
+    const label = hasNamesakes ? `${option.label} (${shortIdText(row.id)})` : option.label;
+    return [{ ...option, detail, label }];
   };
+
   const records = (await Promise.all(fitting.map(optionsFor))).flat();
-  return [...records, ...((await otherOptions?.(client, text)) ?? []).slice(0, OPTIONS_MAX)];
+  const others = (await otherOptions?.(client, text)) ?? [];
+  return [...records, ...others.slice(0, OPTIONS_MAX)];
 }
 
 /** Proven. For example "Invoice for Wheel hub · 12.50 EUR · creditor mia". */

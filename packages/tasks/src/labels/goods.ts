@@ -95,6 +95,7 @@ export async function logisticUnits(
       problem ?? "A shipment gets SSCCs if it is despatched with a quantity per pallet or case.",
     );
   }
+
   const sender = await participantName(client, shipment.sender);
   const receiver = await participantName(client, shipment.receiver);
   const unitOf = (title: string, sscc: string, contents: readonly Content[]) => ({
@@ -105,6 +106,7 @@ export async function logisticUnits(
     reference,
     contents: contents.map((it) => describeContent(goods, it)),
   });
+
   return pallets.flatMap(({ sscc, contents, cases }, at) => [
     unitOf(`Pallet ${at + 1} of ${pallets.length}`, sscc, contents),
     ...cases.map((it, index) => unitOf(`Case ${index + 1} on pallet ${at + 1}`, it.sscc, it.contents)),

@@ -93,16 +93,19 @@ export async function printLabels(
       "Use an http or https URL of up to 80 characters, without ? and #.",
     );
   }
+
   const found = await readGoods(client, goods, url);
   const chosen = serials.length === 0 ? found : selectSerials(found, serials);
   if (chosen.length > labelsMax) {
     throw new InputError(`one file holds at most ${labelsMax} labels`, "Choose a range of serial numbers.");
   }
+
   const labels = chosen.map((it) => ("sscc" in it ? logisticLabel(it) : itemLabel(it, barcode)));
   if (labels.length === 0) throw new InputError("there is nothing to label", "Name goods that are in stock.");
   if (new Set(labels.map((it) => it.width)).size > 1) {
     throw new InputError("the labels of pallets and of items differ in size", "Print shipments separately.");
   }
+
   const bytes = format === "zpl" ? utf8ToBytes(labelsToZpl(labels, dpi)) : await toPdf(labels);
   return { bytes, count: labels.length };
 }

@@ -61,10 +61,12 @@ export async function labelsToPdf(labels: readonly Label[]): Promise<Uint8Array>
   const columns = Math.floor(SHEET.width / width);
   const rows = Math.floor(SHEET.height / height);
   const top = (SHEET.height + rows * height) / 2;
+
   const pdf = await PDFDocument.create();
   const regular = pdf.embedStandardFont(StandardFonts.Helvetica);
   const bold = pdf.embedStandardFont(StandardFonts.HelveticaBold);
   const encode = textEncoder(regular);
+
   for (let first = 0; first < labels.length; first += columns * rows) {
     const content = [`${POINTS_PER_MM} 0 0 ${POINTS_PER_MM} 0 0 cm`];
     for (const [at, label] of labels.slice(first, first + columns * rows).entries()) {
@@ -72,10 +74,12 @@ export async function labelsToPdf(labels: readonly Label[]): Promise<Uint8Array>
       const y = top - Math.floor(at / columns) * height;
       content.push(`q 1 0 0 1 ${x} ${y} cm`, await drawLabel(label, encode), "Q");
     }
+
     const { node } = pdf.addPage(PageSizes.A4);
     node.setFontDictionary(PDFName.of("Regular"), regular.ref);
     node.setFontDictionary(PDFName.of("Bold"), bold.ref);
     node.addContentStream(pdf.context.register(pdf.context.flateStream(content.join("\n"))));
+
     // Lets a browser handle input between the pages.
     await new Promise((resolve) => setTimeout(resolve));
   }

@@ -92,7 +92,8 @@ async function receivedLines(
 /** The operation's fields, with the goods and prices that it names only through another record. */
 async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise<readonly FieldLine[]> {
   const scopeFor = (value: object) => must(scopeOf(registry.operationSchema.shape, value), "an operation");
-  const terms = op.kind === "purchase.create" ? op : op.kind === "purchase.propose" && op.change;
+  const proposed = op.kind === "purchase.propose" && op.change;
+  const terms = op.kind === "purchase.create" ? op : proposed;
   if (terms) {
     // The requester controls the document with hidden prices. If it is damaged, the total is unknown.
     const lines = await readableLines(subjects.client, terms).catch(() => terms.lines);
@@ -104,6 +105,7 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
     }));
     return [...(await writer.lines(scope)), ...totals];
   }
+
   const fields = await writer.lines(scopeFor(op));
   if (op.kind === "lot.count" && op.quantity !== op.recorded) {
     const size = writer.quantity(Math.abs(op.quantity - op.recorded), await unitOf(subjects, scopeFor(op)));
@@ -111,6 +113,7 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
     return [...fields, { name: "difference", label: "difference", value }];
   }
   if (op.kind !== "shipment.receive") return fields;
+
   const received = await unlessUnreadable(receivedLines(subjects, writer, op));
   writer.hasGaps ||= received === undefined;
   return [...(received ?? []), ...fields];
@@ -134,6 +137,7 @@ async function describeScan(subjects: Subjects, { seal, purpose }: Extract<Op, {
 
 async function describe(subjects: Subjects, op: Op, options: DescribeOptions): Promise<OperationSummary> {
   if (op.kind === "seal.prove" && !options.isComplete) return await describeScan(subjects, op);
+
   const writer = new FieldWriter(subjects, options);
   const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
   const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
@@ -141,15 +145,18 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
   if (decisive !== undefined && Object(op)[decisive] === undefined) {
     lines.push({ name: decisive, label: decisive, value: "none" });
   }
+
   const title = titleOf(op, options).replaceAll(/\{(\w+)\}/g, (_, name) => {
+    // A field that the title shows needs no line of its own.
     const at = lines.findIndex((it) => it.name === name);
-    const value = at < 0 ? "" : (lines.splice(at, 1)[0]?.value ?? "");
+    const [line] = at < 0 ? [] : lines.splice(at, 1);
+    const value = line?.value ?? "";
     return typeof Object(op)[name] === "string" ? quoted(value) : value;
   });
-  const warnings = [
-    ...(writer.hasGaps ? [INCOMPLETE] : []),
-    ...(await (options.checksMarks ? allWarnings : expiryWarnings)(subjects, op)),
-  ];
+
+  const findWarnings = options.checksMarks ? allWarnings : expiryWarnings;
+  const warnings = [...(writer.hasGaps ? [INCOMPLETE] : []), ...(await findWarnings(subjects, op))];
+
   // Only the description says what a custom module's operation does.
   const isCustom = declaredTitle(op.kind) === undefined;
   return {
@@ -231,19 +238,23 @@ export async function completeSummaries(
   const summaries = await Promise.all(own.map((it) => withNames(subjects, it, all)));
   // An approver's summary comes from the same operations.
   if (ops[0]?.kind === "approval.approve") return summaries;
+
   const last = summaries.at(-1);
   const isRequest = all.length > ops.length;
-  const [added, warnings]: [Summary[], string[]] = [[], [...(last?.warnings ?? [])]];
+  const added: Summary[] = [];
+  const warnings = [...(last?.warnings ?? [])];
   for (const op of await withBatchCounts(client, isRequest ? all.slice(ops.length) : ops)) {
     const expired = await expiryWarnings(subjects, op);
     warnings.push(...expired);
     if (!isRequest && expired.length === 0 && (last === undefined || !handlesGoods(op))) continue;
+
     const described = await describe(subjects, op, {});
     warnings.push(...described.warnings);
     if (isRequest || last === undefined || !mentionsAll(summaries, described.quantities)) {
       added.push(described);
     }
   }
+
   const base = last ?? added.shift();
   if (base === undefined) return [];
   const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "Includes")];

@@ -179,12 +179,14 @@ export class FieldWriter {
   ): Promise<string> {
     if (shape.kind === "list" && Array.isArray(value)) {
       const items: string[] = [];
-      for (const it of value) items.push(await this.value(name, shape.of, it, scope, true));
+      for (const item of value) items.push(await this.value(name, shape.of, item, scope, true));
       return items.join(", ");
     }
+
     if (shape === unitPrice.shape) return await this.unitPrice(value, scope);
     const inner = scopeOf(shape, value, scope);
     if (inner !== undefined) return await this.object(name, shape, inner, isInline);
+
     if (typeof value === "number") return await this.number(name, shape, value, scope);
     if (typeof value === "boolean") return value ? "yes" : "no";
     if (typeof value === "bigint") return timeText(name, shape, value);
@@ -192,8 +194,10 @@ export class FieldWriter {
       return quoted(formatUnit(value));
     }
     if (!(value instanceof Uint8Array)) {
-      return shape.kind === "choice" ? words(`${value}`) : isInline ? quoted(`${value}`) : `${value}`;
+      if (shape.kind === "choice") return words(`${value}`);
+      return isInline ? quoted(`${value}`) : `${value}`;
     }
+
     if (shape.kind === "id") return await this.subjects.name(shape.of, value);
     if (PARTNERS.includes(name)) return await this.subjects.partner(value);
     return this.options.notes?.get(bytesToHex(value)) ?? bytesToHex(value);
@@ -224,19 +228,26 @@ export class FieldWriter {
     }
     // A line of a bill is for this much of the product.
     if (name === "per") return this.quantity(value, await unitOf(subjects, scope.outer));
+
     if (/^bps|Bps/.test(name)) return formatShare(value);
     if (name === "ops" || name === "operation") return operationName(value);
     if (INDEXES.includes(name)) return `${value + 1}`;
     if (!MEASURES.includes(name)) return `${value}`;
+
     if (measure !== undefined) return `${value / 10 ** LOGGER_DECIMALS}`;
     if (typeof (unit ?? measuredIn) === "string") return this.quantity(value, await unitOf(subjects, scope));
     if (code === undefined) return `${value}`;
+    return this.quantity(value, await this.characteristicUnit(scope, code));
+  }
+
+  /** The unit of measure that the design of the nearest unit gives to this characteristic. */
+  private async characteristicUnit(scope: Scope, code: unknown) {
+    const { subjects } = this;
     const version = (await nearestRecord(subjects, scope, "unit"))?.["version"];
-    const design =
-      version instanceof Uint8Array
-        ? await unlessUnreadable(subjects.client.get(designVersions, toId("vers", version)))
-        : undefined;
-    return this.quantity(value, design?.characteristics.find((it) => it.code === code)?.unit);
+    if (!(version instanceof Uint8Array)) return undefined;
+
+    const design = await unlessUnreadable(subjects.client.get(designVersions, toId("vers", version)));
+    return design?.characteristics.find((it) => it.code === code)?.unit;
   }
 
   async currency(scope: Scope) {

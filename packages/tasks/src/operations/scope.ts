@@ -21,7 +21,9 @@ export function required(shape: Shape): Shape {
 /** Undefined unless the value is a tuple or a variant. */
 export function scopeOf(shape: Shape | undefined, value: unknown, outer?: Scope): Scope | undefined {
   if (shape === undefined || value === undefined) return undefined;
-  const [inner, values]: [Shape, Values] = [required(shape), Object(value)];
+
+  const inner = required(shape);
+  const values: Values = Object(value);
   if (inner.kind === "tuple") return { shapes: inner.fields, values, outer };
   const shapes = inner.kind === "variant" ? inner.kinds[`${values["kind"]}`] : undefined;
   return shapes && { shapes, values, outer };
@@ -86,22 +88,27 @@ export async function goodsOf(
   if (typeof material === "string") {
     return { name: quoted(material), unit: `${unit ?? measuredIn}`, fields: ["class", "unit", "in"] };
   }
+
   if (typeof item === "number") {
     const sent = Object((await nearestRecord(subjects, scope, "ship"))?.["items"])[item];
     const goods = sent ? await itemGoods(subjects, sent) : { name: `item ${item + 1}`, unit: undefined };
     return { ...goods, fields: ["item"] };
   }
+
   if (typeof line === "number" && unit === undefined) {
     const ordered = Object((await nearestRecord(subjects, scope, "pord"))?.["lines"])[line];
     const unknown = { name: `line ${line + 1}`, unit: undefined };
     return { ...(ordered ? await subjects.goods("vers", ordered.version) : unknown), fields: ["line"] };
   }
+
   // A line of a bill.
   const inner = scopeOf(scope.shapes["item"], item);
   const goods = inner && (await goodsOf(subjects, inner));
   if (goods === undefined) return undefined;
+
   const names = [goods.name];
-  for (const it of Object(item).substitutes ?? []) names.push(await subjects.name("vers", it));
+  for (const substitute of Object(item).substitutes ?? [])
+    names.push(await subjects.name("vers", substitute));
   return { name: names.join(" or "), unit: goods.unit, fields: ["item"] };
 }
 

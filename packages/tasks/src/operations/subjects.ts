@@ -164,9 +164,10 @@ export class Subjects {
     const short = shortId(kind, toId(kind, id));
     if (kind === "vers" && record["part"] !== undefined) return await this.partName(toId(kind, id));
     if (kind === "cert") return `${await this.certificateName(record)} (${short})`;
+
     const name = await unlessUnreadable(recordName(client, kind, id, record));
-    const own =
-      name === undefined ? short : NUMBERED_KINDS.includes(kind) ? quoted(name) : `${name} (${short})`;
+    let own = short;
+    if (name !== undefined) own = NUMBERED_KINDS.includes(kind) ? quoted(name) : `${name} (${short})`;
     return [own, ...(await this.parties(record))].join(" ");
   }
 
@@ -190,7 +191,9 @@ export class Subjects {
 
   private async certificateName({ standard, subject }: Values): Promise<string> {
     const { kind, id } = Object(subject);
-    const idKind = kind === "version" ? "vers" : kind === "machine" ? "mach" : kind;
+    let idKind = kind;
+    if (kind === "version") idKind = "vers";
+    if (kind === "machine") idKind = "mach";
     return `${await this.name("stnd", Object(standard))} certificate for ${await this.name(idKind, id)}`;
   }
 

@@ -48,6 +48,16 @@ export interface Preference<Kind extends IdKind, V> {
 const PREFIX_CHARACTERS_MIN = 4;
 const CHOICES_SHOWN_MAX = 10;
 
+function missingRecordError(kind: IdKind, text: string, noun: string, path: string): InputError {
+  const message = `no ${noun} matches ${JSON.stringify(text)}`;
+  const isDesign = kind === "vers" || kind === "dsgn";
+  const remedy = isDesign
+    ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION"
+    : `list the ${path}`;
+  const fix = isDesign ? { task: "design.search", record: text } : undefined;
+  return new InputError(message, `Check the spelling, or ${remedy}.`, "NOT_FOUND", { fix });
+}
+
 /** Finds the record that a full id, a unique id prefix or a name refers to. */
 export async function resolve<Kind extends IdKind, V>(
   client: TaskClient,
@@ -64,12 +74,17 @@ export async function resolve<Kind extends IdKind, V>(
       `Expected an id that starts with ${kind}1.`,
     );
   }
+
   const labelled = await findByGtin(client, kind, text);
   if (labelled !== undefined) return { id: labelled, record: await client.require(entity, labelled) };
+
   const isPrefix = isIdPrefix(kind, text);
   const matches = await candidates(client, entity, text);
   let fitting: Found<Kind, V>[] = [];
-  for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
+  for (const match of matches) {
+    if (isPrefix || ((await where?.(match.record, match.id)) ?? true)) fitting.push(match);
+  }
+
   const isByBatch = kind === "lot" && !isPrefix;
   if (isByBatch && fitting.length > 1) {
     const live = await preferUnreversed(client, fitting);
@@ -80,8 +95,10 @@ export async function resolve<Kind extends IdKind, V>(
     // The newest lot comes first, so each batch keeps its oldest.
     fitting = [...new Map(live.map((it, at) => [keys[at], it])).values()];
   }
+
   const [only] = fitting;
   if (only !== undefined && fitting.length === 1) return only;
+
   const name = JSON.stringify(text);
   if (only !== undefined) {
     throw new InputError(
@@ -90,14 +107,14 @@ export async function resolve<Kind extends IdKind, V>(
       "AMBIGUOUS",
     );
   }
-  const isDesign = kind === "vers" || kind === "dsgn";
+  if (matches.length === 0) throw missingRecordError(kind, text, nounOf(entity), entity.path);
+
+  const wanted = that === undefined ? nounOf(entity) : `${nounOf(entity)} ${that}`;
   throw new InputError(
-    `no ${nounOf(entity)} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
-    matches.length === 0
-      ? `Check the spelling, or ${isDesign ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION" : `list the ${entity.path}`}.`
-      : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
+    `no ${wanted} matches ${name}`,
+    `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
     "NOT_FOUND",
-    { fix: matches.length === 0 && isDesign ? { task: "design.search", record: text } : undefined },
+    { fix: undefined },
   );
 }
 

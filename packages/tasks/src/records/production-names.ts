@@ -150,16 +150,19 @@ export async function resolveUnit(
       },
     );
   }
+
   const label = idFromText("unit", text);
   if (!isRejection(label)) {
     const record = await client.get(namedUnits, label);
     if (record !== undefined && equalBytes(record.maker, maker)) return { id: label, record };
   }
+
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
   const id = isSerial
     ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial)
     : undefined;
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
+
   throw new InputError(
     `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,
     "Check the spelling and the case. If the node restricts reading, another participant's unit needs the id on its label.",

@@ -37,6 +37,7 @@ export async function confirmRemoval(
   if (parts.length === 0) return;
   const device = (await client.get(unitUsage, assembly))?.device;
   if (device === undefined) return;
+
   const lines: { label: string; value: string }[] = [];
   for (const part of parts) {
     const { chain, plan, unit } = await readUnitUsage(client, part);
@@ -56,6 +57,7 @@ export async function confirmRemoval(
       });
     }
   }
+
   const notes = [
     "A part whose usage is unknown cannot be installed again until a certifier certifies its totals.",
     "To avoid this, submit a new reading of the assembly first.",

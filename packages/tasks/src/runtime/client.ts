@@ -641,6 +641,7 @@ export class TaskClient implements StepContext {
     if (this.options.dryRun === true && (await outbox.get(key)) !== undefined) {
       throw new DryRunStop([], ALREADY_SIGNED);
     }
+
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
       const { ops, finish } = await this.prepareStep(step);
@@ -648,18 +649,23 @@ export class TaskClient implements StepContext {
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
       await this.storage.check({
-        ...{ sender: sender.signer.publicKey, ops, account: actor === undefined ? this.account : undefined },
+        sender: sender.signer.publicKey,
+        ops,
+        account: actor === undefined ? this.account : undefined,
         isSigned: async () => (await outbox.get(key)) !== undefined,
       });
+
       // Unlocking the key can also wait for the user.
       const finished = await finish();
       if (signal.aborted) throw new ClientError("ABORTED", "signing");
+
       const cap = this.options.capsCost ? [op("pay.cap", { cost: step.cost })] : [];
       const validFor = Duration.of(DEFAULT_VALIDITY + BigInt(submitter.pauseMs) * MILLISECOND);
       const transaction = await buildTransaction({ chainId, validFor, ...sender }, [...finished, ...cap]);
       this.options.onSigned?.(finished);
       return transaction;
     };
+
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const submit: Submitter["submit"] = async (transaction, options) => {
       const result = await submitter.submit(transaction, options);
@@ -667,39 +673,44 @@ export class TaskClient implements StepContext {
       await this.options.onOutcome?.(result);
       return result;
     };
+
     const outcome = await submitOnce(
       { outbox, submitter: { submit } },
       { key, ops: [], fingerprint: key, sign },
       limits,
     );
     if (outcome.isResent) this.reportResumed();
+
     const message = WAIT_MESSAGES.get(outcome.code);
     if (message !== undefined && retries < WAIT_RETRIES_MAX && isSafeToSignAgain(outcome)) {
       this.progress({ message });
       await this.sleep(WAIT_RETRY_MS * 2 ** retries);
       return await this.submitStep(step, refusal, retries + 1);
     }
+
     // L-9: earlier work, such as an import, can use up the quota. If a whole period does not help, retries will not.
     if (outcome.code === "QUOTA" && retries === 0 && isSafeToSignAgain(outcome)) {
       this.progress({ message: "Waiting for your rate quota to refill" });
       await this.sleep(Number(QUOTA_PERIOD / MILLISECOND));
       return await this.submitStep(step, refusal, retries + 1);
     }
+
     // Only the ledger can measure the cost, because a preview may not read the other party's records.
     if (outcome.code === "COST_ABOVE_CAP" && retries < CAP_RETRIES_MAX) {
       const cost = costIn(await failureDetails(this.api, outcome));
       return await this.submitStep({ ...step, cost }, refusal, retries + 1);
     }
+
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
     if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome)) {
       return await this.submitStep(step, outcome.code);
     }
+
     if (outcome.kind !== "ok") {
-      throw await explainRefusal(
-        this,
-        new TransactionError(outcome, await failureDetails(this.api, outcome)),
-      );
+      const details = await failureDetails(this.api, outcome);
+      throw await explainRefusal(this, new TransactionError(outcome, details));
     }
+
     this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
     // Waits until the node that serves reads has the block.
     await this.get(parameters, PARAMETERS.window.number);

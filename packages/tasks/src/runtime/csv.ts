@@ -25,6 +25,7 @@ interface CsvRecord {
 export async function parseCsv(text: string, options: Options): Promise<readonly CsvRecord[]> {
   // The parser throws if it is ended without any input.
   if (text === "") return [];
+
   const { Parser } = await import("csv-parse/browser/esm");
   const records: CsvRecord[] = [];
   const parser: InstanceType<typeof Parser> = new Parser({
@@ -44,11 +45,13 @@ export async function parseCsv(text: string, options: Options): Promise<readonly
       .on("end", () => resolve(undefined))
       .resume();
   });
+
   for (const [slice] of text.matchAll(SLICE)) {
     parser.write(slice);
     await yieldToEventLoop();
   }
   parser.end();
+
   const error = await ended;
   if (error !== undefined) throw Object.assign(error, { records: records.length });
   return records;

@@ -90,6 +90,7 @@ export async function previewByReading(
   let needed: readonly Uint8Array[] = [HEAD_KEY, storeKey(versions, SINGLETON_KEY)];
   let guesses = [...usualKeys(request), ...likelyKeys];
   let wasDenied = false;
+
   for (let requests = 0; requests < REQUESTS_MAX && needed.length <= EXCERPT_ENTRIES_MAX; requests++) {
     const batch = distinctIds([...needed, ...(wasDenied ? guesses.filter(isOpenToAll) : guesses)]);
     const proven = await read(batch.slice(0, EXCERPT_ENTRIES_MAX));
@@ -103,15 +104,18 @@ export async function previewByReading(
       wasDenied = true;
       continue;
     }
+
     for (const entry of proven) entries.set(bytesToKey(entry.key), entry);
     const { result, used } = runOn(entries, request);
     const missing = used.filter((it) => !entries.has(bytesToKey(it)));
     const heights = new Set(used.map((it) => entries.get(bytesToKey(it))?.height));
     if (missing.length === 0 && (result.kind === "ok" || heights.size <= 1)) return { result, used };
+
     // Entries from different heights can contradict each other, so a refusal needs all of them from one height.
     needed = missing.length === 0 ? used : missing.slice(0, 1);
     guesses = missing;
   }
+
   return { result: { kind: "unknown", reason: "the rules need too many records" }, used: [] };
 }
 

@@ -215,14 +215,13 @@ export async function missingFunds(client: StepContext, currency: string, needed
   const hasBank = (await client.get(servers, SINGLETON_KEY))?.some((it) =>
     equalBytes(it.participant, issuer),
   );
-  const source = bridged
-    ? "Deposit more to the channel."
-    : hasBank
-      ? "Add money by bank transfer."
-      : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
-  return {
+  const refusal = (source: string, fix?: { readonly task: string }) => ({
     reason: `this needs ${needed}, but you have ${free} free`,
     advice: `${source} Money on hold cannot be spent.`,
-    fix: bridged ? { task: "channel.deposit" } : hasBank ? { task: "pay.add-money" } : undefined,
-  };
+    fix,
+  });
+
+  if (bridged) return refusal("Deposit more to the channel.", { task: "channel.deposit" });
+  if (hasBank) return refusal("Add money by bank transfer.", { task: "pay.add-money" });
+  return refusal(`Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`);
 }

@@ -47,11 +47,13 @@ export async function withSavedNames<T>(
   const texts = textsOf(request.entries);
   const name = storageName([NAMES_KEY, await client.runId(request.task, texts), texts]);
   const outbox = store.open(name);
+
   const stored = await outbox.get(NAMES_KEY);
   const resumed = await resumedInput(request, stored);
   const input = resumed ?? request.inputWith(new Map());
   await input.all();
   if (input.names.size === 0) return await use(input);
+
   if (resumed === undefined) {
     const bytes = new TextEncoder().encode(JSON.stringify([...input.names]));
     // A concurrent command with the same words has saved its names, and this one must use them too.
@@ -59,6 +61,7 @@ export async function withSavedNames<T>(
       return await withSavedNames(client, request, use);
     }
   }
+
   const saved = await outbox.entries();
   // After a failure the names stay, because a concurrent call may need them. They apply only to an unfinished run.
   const result = await use(input);

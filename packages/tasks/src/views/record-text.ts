@@ -90,6 +90,7 @@ async function eventTitle(client: TaskClient, event: Named, of: string | undefin
 export async function describeEvent(client: TaskClient, event: Named, of: string | undefined) {
   const title = await eventTitle(client, event, of);
   if (title === false) return undefined;
+
   const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, event));
   const parties: string[] = [];
   for (const [name, word] of Object.entries(PARTY_WORDS)) {
@@ -98,6 +99,7 @@ export async function describeEvent(client: TaskClient, event: Named, of: string
       parties.push(`${word} ${await participantName(client, toId("acct", party.id))}`);
     }
   }
+
   const { amount, currency, verdict, status } = fields;
   const details = [
     ...(await quantitiesOf(client, fields)),
@@ -107,8 +109,7 @@ export async function describeEvent(client: TaskClient, event: Named, of: string
     typeof status === "string" && wordsOf(status),
     await reasonOf(client, event),
   ].filter(Boolean);
-  return {
-    title,
-    details: [...parties, ...(details.length > 0 ? [`(${details.join(", ")})`] : [])].join(" "),
-  };
+
+  const bracketed = details.length > 0 ? [`(${details.join(", ")})`] : [];
+  return { title, details: [...parties, ...bracketed].join(" ") };
 }

@@ -39,12 +39,15 @@ export async function readTransactionDetails(
   if (signed !== undefined && !equalBytes(light.chain.hasher.sha256(encode(signedEnvelope, signed)), txid)) {
     throw light.unproven("the signed transaction does not match its txid");
   }
+
   const claimed = { status, timestamps, failure };
   const isOutsideBlocks = status === "received" || (status === "expired" && height === undefined);
   if (isOutsideBlocks) return { signed, receipt: undefined, claimed };
+
   const proven = await proveReceiptSummary(api, light, txid, options);
   if (proven === undefined) throw light.unproven("the node has no receipt for a final transaction");
   const events = await provenEvents(api, light, proven);
+
   const code = proven.receipt.refusal?.code;
   const receipt = {
     status: statusOfCode(code),

@@ -149,26 +149,29 @@ export async function scanSeals(
   if (purpose.kind === "receive") {
     await scanSeals(client, run, { units, purpose: { kind: "activate" }, chips });
   }
+
   const found = await sealsOnUnits(client, units);
   requireSound(found);
   const scans: Scan[] = [];
-  for (const it of found) {
-    if (isScanDue(it.record, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
+  for (const onUnit of found) {
+    if (isScanDue(onUnit.record, purpose)) scans.push({ seal: onUnit.seal, chip: chipOf(onUnit, chips) });
   }
+
   const scanned: Id<"seal">[] = [];
+  const scannable = found.filter((it) => it.record.profile !== "attested").map((it) => it.seal);
   // A step is named after all seals of its batch, so that a retry finds it after some have changed their status.
-  for (const batch of batchesOf(
-    found.filter((it) => it.record.profile !== "attested").map((it) => it.seal),
-  )) {
+  for (const batch of batchesOf(scannable)) {
     const step = `scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`;
     const due = scans.filter((it) => batch.includes(it.seal));
     const wasSigned = await run.isSigned(step);
     if (due.length === 0 && !wasSigned) continue;
+
     client.progress({ message: "Scanning the seals" });
     await submitScans(client, run, step, due, purpose);
     if (wasSigned) await scanRemaining(client, run, due, purpose);
     scanned.push(...(due.length === 0 ? batch : due.map((it) => it.seal)));
   }
+
   if (scanned.length > 0) requireSound(await sealsOnUnits(client, units));
   return scanned;
 }

@@ -47,10 +47,12 @@ export async function obtainDirectKey(
 ): Promise<ObtainedKey> {
   const { reason, machineSigner, machineKeys = [] } = options;
   const name = shortId("file", file.id);
+
   // F-7: an arbiter's request is the record that it has examined the file.
   const held =
     reason === undefined && ((await keyFromOwnCopy(client, file)) ?? (await keyFromGrant(client, file)));
   if (held) return { key: held };
+
   const own = decryptionKeyOf(machineSigner ?? (await unlockKey(client, await client.publicKey())));
   if (own === undefined) {
     throw new InputError(
@@ -58,18 +60,19 @@ export async function obtainDirectKey(
       "Use a key file.",
     );
   }
-  const recipientOf = (it: FileRequest) =>
-    [own, ...machineKeys].find((pair) => equalBytes(pair.publicKey, it.recipient));
-  const fits = (it: FileRequest, me: Id<"acct">) =>
-    equalBytes(it.file, file.id) &&
-    equalBytes(it.requester, me) &&
-    isLiveRequest(it, file) &&
-    recipientOf(it) !== undefined;
+
+  const recipientOf = ({ recipient }: FileRequest) =>
+    [own, ...machineKeys].find((pair) => equalBytes(pair.publicKey, recipient));
+  const fits = (candidate: FileRequest, me: Id<"acct">) =>
+    equalBytes(candidate.file, file.id) &&
+    equalBytes(candidate.requester, me) &&
+    isLiveRequest(candidate, file) &&
+    recipientOf(candidate) !== undefined;
   const earlier = reason === undefined ? await findMine(client, fileRequests, fits) : [];
-  const request =
-    (earlier.find((it) => it.record.released) ?? earlier[0])?.id ??
-    (run && (await requestKey(client, run, file, options, own)).id);
+  const reusable = earlier.find((it) => it.record.released) ?? earlier[0];
+  const request = reusable?.id ?? (run && (await requestKey(client, run, file, options, own)).id);
   if (request === undefined) throw noOwnCopyError(file);
+
   const record = await client.require(fileRequests, request);
   const owner = await participantName(client, await fileOwnerOf(client, file.record));
   if (record.released === undefined) {
@@ -79,6 +82,7 @@ export async function obtainDirectKey(
       KEY_PENDING,
     );
   }
+
   const key = decryptReleasedKey(
     recipientOf(record) ?? own,
     bindingOf(client, file),

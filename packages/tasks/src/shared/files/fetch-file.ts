@@ -148,22 +148,22 @@ export async function discardBytes(bytes: AsyncIterable<Uint8Array>): Promise<vo
   for await (const _ of bytes);
 }
 
-/** Downloads to the spool, from which an interrupted download resumes, and then passes on the verified bytes. */
-async function withStoredBytes<T>(
+/** Resumes from the bytes that the spool has under `name`. Each further attempt uses the next node. */
+async function downloadToSpool(
   client: TaskClient,
   { id, record: { digest, size } }: FileRef,
-  use: (stored: FileSource) => Promise<T>,
-): Promise<T> {
+  name: string,
+): Promise<void> {
   const { hasher, spool, signal } = client;
-  const name = `download-${bytesToHex(digest)}`;
   const onProgress = (done: number) => client.progress({ message: "Downloading", done, total: size });
   const { apis } = client.options;
+
   for (let attempt = 1; ; attempt++) {
     const api = apis[(attempt - 1) % apis.length] ?? client.api;
     const options = { saved: await spool.read(name), hasher, signal, onProgress };
     try {
       await spool.append(name, downloadFile(api, { id, digest, size }, options));
-      break;
+      return;
     } catch (error) {
       const isCorrupt = error instanceof ClientError && error.code === "FILE_CORRUPT";
       if (isCorrupt) await spool.remove(name);
@@ -171,6 +171,18 @@ async function withStoredBytes<T>(
       if (!mayRetry) throw error;
     }
   }
+}
+
+/** Downloads to the spool, from which an interrupted download resumes, and then passes on the verified bytes. */
+async function withStoredBytes<T>(
+  client: TaskClient,
+  file: FileRef,
+  use: (stored: FileSource) => Promise<T>,
+): Promise<T> {
+  const { spool } = client;
+  const name = `download-${bytesToHex(file.record.digest)}`;
+  await downloadToSpool(client, file, name);
+
   try {
     return await use((await spool.read(name)) ?? bytesSource(new Uint8Array()));
   } finally {

@@ -64,6 +64,32 @@ export function isUsableLicence(
   return status === "ACTIVE" && now <= until && equalBytes(grantee, holder);
 }
 
+async function notEntitledError(
+  client: TaskClient,
+  file: FileRef,
+  {
+    me,
+    owner,
+    isMachine,
+  }: { readonly me: Id<"acct">; readonly owner: Id<"acct">; readonly isMachine: boolean },
+): Promise<InputError> {
+  const name = await participantName(client, me);
+  const ownerName = await participantName(client, owner);
+  const message = `${name} may not read ${shortId("file", file.id)}`;
+  if (isMachine) {
+    const advice =
+      "A machine needs an active licence of its owner. Repeat the command with the owner's key first.";
+    return new InputError(message, advice, "NOT_ENTITLED", { fix: undefined });
+  }
+
+  const subject = file.record.attachedTo;
+  const licence = subject === undefined ? "" : `A maker needs an active licence for the ${subject.kind}. `;
+  const grant = suggest("file.grant", idToText("file", file.id), { readers: shortId("acct", me) });
+  return new InputError(message, `${licence}Its owner ${ownerName} can grant access.`, "NOT_ENTITLED", {
+    fix: { ...grant, by: ownerName },
+  });
+}
+
 /** Prefers reasons that cost nothing. `signingKey` may be a machine's, which can only use a licence. */
 export async function findEntitlement(
   client: TaskClient,
@@ -76,42 +102,30 @@ export async function findEntitlement(
   const owner = await fileOwnerOf(client, file.record);
   const roles =
     machine === undefined ? (await client.require(participants, me)).roles.map((it) => it.role) : [];
+
   if (machine === undefined) {
     if (equalBytes(owner, me)) return { kind: "owner" };
     if (await withProvenState(client, (state) => hasFileGrant(state, file.id, me))) return { kind: "grant" };
   }
+
   const openCase = roles.includes("arbiter") ? await findCase(client, file) : undefined;
   if (openCase !== undefined) return openCase;
+
   const subject = file.record.attachedTo;
-  const covers = (it: Licence) =>
-    isUsableLicence(it, me, client.now()) &&
-    isSame(it.subject.id, subject?.id) &&
-    (machine === undefined || it.machine === undefined || equalBytes(it.machine, machine));
+  const covers = (licence: Licence) =>
+    isUsableLicence(licence, me, client.now()) &&
+    isSame(licence.subject.id, subject?.id) &&
+    (machine === undefined || licence.machine === undefined || equalBytes(licence.machine, machine));
   for await (const { id, record } of linkedRecords(client, licences, idToText("acct", me), covers)) {
     return { kind: "licence", licence: id, machine: record.machine };
   }
+
   if (subject?.kind === "version" && roles.includes("maker")) {
     const { policy } = await client.require(designVersions, subject.id);
     if (policy === "licensed") return { kind: "takeLicence", version: subject.id };
   }
-  const name = await participantName(client, me);
-  const ownerName = await participantName(client, owner);
-  const licence = subject === undefined ? "" : `A maker needs an active licence for the ${subject.kind}. `;
-  throw new InputError(
-    `${name} may not read ${shortId("file", file.id)}`,
-    machine === undefined
-      ? `${licence}Its owner ${ownerName} can grant access.`
-      : "A machine needs an active licence of its owner. Repeat the command with the owner's key first.",
-    "NOT_ENTITLED",
-    {
-      fix: machine
-        ? undefined
-        : {
-            ...suggest("file.grant", idToText("file", file.id), { readers: shortId("acct", me) }),
-            by: ownerName,
-          },
-    },
-  );
+
+  throw await notEntitledError(client, file, { me, owner, isMachine: machine !== undefined });
 }
 
 /** Whether the acting participant has a reason to read an encrypted file, or may take a licence for it. */
@@ -168,26 +182,39 @@ export async function meetRestriction(
 ): Promise<RestrictionProof> {
   const { restriction } = await readAccessTerms(client, file);
   if (restriction === undefined) return { certificate: undefined, recipient: undefined };
+
   const me = await client.me();
-  const own = linkedRecords(client, machines, idToText("acct", me), (it) => {
-    return it.status === "ACTIVE" && equalBytes(it.owner, me);
-  });
+  const own = linkedRecords(
+    client,
+    machines,
+    idToText("acct", me),
+    ({ status, owner }) => status === "ACTIVE" && equalBytes(owner, me),
+  );
+
   let isCertified = false;
   for await (const { id: machine } of own) {
     if (only !== undefined && !equalBytes(only, machine)) continue;
-    const passes = linkedRecords(client, certificates, idToText("mach", machine), (it) => {
-      const isAbout = equalBytes(it.subject.id, machine) && equalBytes(it.standard, restriction.standard);
-      return isAbout && it.verdict === "PASS";
-    });
+
+    const passes = linkedRecords(
+      client,
+      certificates,
+      idToText("mach", machine),
+      ({ subject, standard, verdict }) => {
+        const isAbout = equalBytes(subject.id, machine) && equalBytes(standard, restriction.standard);
+        return isAbout && verdict === "PASS";
+      },
+    );
     for await (const { id, record } of passes) {
       const status = await withProvenState(client, (state) => certificateStatus(state, id, client.now()));
       if (status !== "VALID") continue;
       if (restriction.kind === "certificate") return { certificate: id, recipient: undefined };
+
       isCertified = true;
       const recipient = machineKeys.find((it) => isSame(it.publicKey, record.encryptionKey));
       if (recipient !== undefined) return { certificate: id, recipient };
     }
   }
+
   const { code } = await client.require(standards, restriction.standard);
   throw new InputError(
     `the file is restricted to ${restriction.kind === "machine" ? "" : "makers with "}machines that are certified to ${code}`,

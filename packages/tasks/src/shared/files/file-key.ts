@@ -108,8 +108,10 @@ async function prepareAccess(
   const signingKey = machineSigner?.publicKey ?? (await client.publicKey());
   const found = reason ?? (await findEntitlement(client, file, signingKey));
   if (found.kind !== "licence" && found.kind !== "takeLicence") return { reason: found };
+
   const machine = found.kind === "licence" ? found.machine : undefined;
   const { certificate, recipient } = await meetRestriction(client, file.record, machine, machineKeys);
+
   const requester = await client.me();
   const isFirst = (await client.get(firstRequests, { file: file.id, requester })) === undefined;
   // A machine cannot read the requests that its owner signed.
@@ -121,6 +123,7 @@ async function prepareAccess(
   if (fee !== undefined || found.kind === "takeLicence") {
     await confirmAccess(client, file, fee, found.kind === "takeLicence");
   }
+
   const licence = found.kind === "licence" ? found.licence : await takeLicence(client, run, found.version);
   return { reason: { kind: "licence", licence, certificate }, recipient, fee };
 }
@@ -134,6 +137,7 @@ async function confirmAccess(
   const subject = record.attachedTo;
   const design = subject?.kind === "version" ? ` of ${await quotedTitle(client, subject.id)}` : "";
   const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}${design}`;
+
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
   if (record.isDirect) {
@@ -142,6 +146,7 @@ async function confirmAccess(
   if (fee === undefined) {
     return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
   }
+
   const { amount, currency } = fee;
   const value = await client.money(amount, currency);
   const free = (await client.get(balances, { account: await client.me(), currency }))?.free ?? 0;
@@ -152,6 +157,7 @@ async function confirmAccess(
       "INSUFFICIENT_FUNDS",
     );
   }
+
   notes.push(
     "You pay once, for every format. If the file is unavailable or wrong, you can ask an arbiter for a refund.",
   );
@@ -206,6 +212,7 @@ export async function recoverKey(
   const name = shortId("file", file.id);
   const custody = await client.get(fileCustody, file.id);
   if (custody === undefined) throw removedError(file.id);
+
   client.progress({ message: "Collecting key shares" });
   const binding = bindingOf(client, file);
   const outcomes = await collectShares(client.options.apis, { request, binding, custody, recipient, signal });
@@ -219,11 +226,12 @@ export async function recoverKey(
       `${lines.join("\n")}\nTry again later, or through another node. If the custodians have left, the owner can rekey the file. `,
     );
   }
-  for (const it of outcomes) {
-    if (it.outcome.kind === "wrong" || it.outcome.kind === "declined") {
-      client.warn(await describe(client, it));
-    }
+
+  for (const answer of outcomes) {
+    const { kind } = answer.outcome;
+    if (kind === "wrong" || kind === "declined") client.warn(await describe(client, answer));
   }
+
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
   throw faultError(file, `the shares of ${name} do not form a key`, "FILE_MISMATCH");

@@ -111,23 +111,28 @@ async function unlockList(
 ) {
   const company = await client.me();
   const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+
   const kept = client.options.keptPartnerKeys?.get(idToText("acct", company));
   const keptKey = kept && encryptionKeyPairOf(kept);
   if (keptKey && equalBytes(derive(keptKey, "fingerprint"), fingerprint)) return keptKey;
+
   const previous = companyKey && client.options.for === undefined ? [companyKey] : [];
   for (const signingKey of [await client.publicKey(), ...previous]) {
     const copy =
       (await client.get(partnerKeys, { company, key: signingKey })) ??
       pending.find((it) => equalBytes(it.key, signingKey))?.encrypted;
     if (copy === undefined) continue;
+
     const name = bytesToHex(concatBytes(signingKey, fingerprint, copy));
     if (unlockedKeys.has(name)) return unlockedKeys.get(name);
+
     // A client that only reads cannot unlock a key.
     const own = decryptionKeyOf(
       client.options.readingKey ?? (await unlockKey(client, signingKey).catch(() => undefined)),
     );
     const key = own && decryptReleasedKey(own, binding, copy);
     if (key === undefined || !equalBytes(derive(key, "fingerprint"), fingerprint)) continue;
+
     unlockedKeys.set(name, key);
     return key;
   }
@@ -208,10 +213,12 @@ export class PartnerList {
     const company = await client.me().catch(() => undefined);
     const head = company && (await getIfReadable(client, partnerLists, { company }));
     if (company === undefined || head === undefined) return new PartnerList(client, newEncryptionKeyPair());
+
     const key = client.options.partnerKey
       ? await unlockThroughServer(client, head.fingerprint)
       : await unlockList(client, head.fingerprint, head.companyKey);
     if (key !== undefined) await keepKey(client, key);
+
     const list = new PartnerList(client, key);
     const indexes = only
       ? [(await client.get(partnerIndexes, { company, reference: only })) ?? []].flat()
@@ -220,6 +227,7 @@ export class PartnerList {
       outsidePartners,
       indexes.map((index) => ({ company, index })),
     );
+
     for (const [at, index] of indexes.entries()) {
       const entry = entries[at];
       if (entry === undefined) continue;
@@ -348,14 +356,17 @@ export class PartnerList {
     const company = await client.me();
     const fingerprint = derive(listKey, "fingerprint");
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+
     // The key of a new list is not on the ledger yet.
     await keepKey(client, listKey);
+
     // A sign-on user reads through the server, and may be unable to list it as a colleague.
     const server = await client.options.partnerKey?.(newEncryptionKeyPair().publicKey);
     const found: Uint8Array[] = [server?.serverKey ?? (await client.publicKey())];
     for (const person of people ?? (await colleagues(client))) {
       found.push(...(await signingKeysOf(client, person)));
     }
+
     const wanted = [...new Map(found.map((key) => [bytesToHex(key), { company, key }])).values()];
     const stored = await client.getMany(partnerKeys, wanted);
     const copies = wanted

@@ -162,9 +162,11 @@ async function registration(client: TaskClient, upload: Upload) {
   const isMachine = (await client.get(keys, await client.publicKey()))?.kind === "machine";
   const kind = isMachine ? "file.registerTelemetry" : "file.register";
   if (!isMachine) await checkQuota(client, name, source.size);
+
   if (upload.isPublic === true) {
     return op(kind, { size: source.size, mediaType, digest: plainDigest, encryption: undefined });
   }
+
   const custodians = await custodiansFor(client, upload);
   const signingKey = await client.publicKey();
   if (upload.isDirect && decryptionKeyOf(await unlockKey(client, signingKey)) === undefined) {
@@ -173,15 +175,18 @@ async function registration(client: TaskClient, upload: Upload) {
       "Use a key file, or custodians.",
     );
   }
+
   const key = newEncryptionKeyPair();
   const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
   const binding = { chainId: client.chainId, registrant: await client.me(), digest };
   const custody = await shareKey(client, key, binding, { ...custodians, owners: [binding.registrant] });
+
   const ownerCopies = [...custody.ownerCopies];
   // A delegate needs the key for the grants that follow.
   if (upload.isDirect && client.options.for !== undefined) {
     ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
   }
+
   const encryption = { plainDigest, ...custody, ownerCopies };
   const order = upload.evidenceFor;
   if (order !== undefined) return op("file.registerEvidence", { order, size, mediaType, digest, encryption });
@@ -194,6 +199,7 @@ async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uin
   const plain = client.hasher.createSha256();
   const encrypted = client.hasher.createSha256();
   let size = 0;
+
   const hashPlaintext = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller) {
       plain.update(chunk);
@@ -210,6 +216,7 @@ async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uin
       yield chunk;
     }
   }
+
   const temporary = `encrypting-${bytesToHex(publicKey)}`;
   try {
     await client.spool.append(temporary, ciphertext());
@@ -217,6 +224,7 @@ async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uin
     if (!equalBytes(plain.digest(), upload.digest)) {
       throw new InputError(`${name} changed while it was being read`, "Wait until it is saved, then repeat.");
     }
+
     const digest = encrypted.digest();
     await client.spool.rename(temporary, spoolName(digest));
     return { digest, size };

@@ -87,9 +87,12 @@ export function timeAfter(client: TaskClient, last: MessageHeader | undefined): 
 
 /** MS-4: the header is signed, so this rejects a message that a node has moved to another conversation. */
 function isSelected({ topic, from, to }: MessageHeader, { mailbox, kinds, id, peer }: MailboxQuery): boolean {
-  const other = equalBytes(from, mailbox) ? to : equalBytes(to, mailbox) ? from : undefined;
-  if (other === undefined || !kinds.includes(topic.kind)) return false;
+  const isSender = equalBytes(from, mailbox);
+  if (!isSender && !equalBytes(to, mailbox)) return false;
+  if (!kinds.includes(topic.kind)) return false;
   if (id !== undefined && !("id" in topic && equalBytes(topic.id, id))) return false;
+
+  const other = isSender ? to : from;
   return peer === undefined || equalBytes(other, peer);
 }
 
@@ -210,6 +213,7 @@ export async function openEnvelopes(
   const opened = openedByClient.get(client) ?? new Map<string, Message>();
   openedByClient.set(client, opened);
   if (opened.size > OPENED_MAX) opened.clear();
+
   const verifier = new MessageVerifier(client);
   const found = new Map<string, Message>();
   const keysByKind = new Map<Topic["kind"], readonly EncryptionKeyPair[]>();
@@ -218,9 +222,10 @@ export async function openEnvelopes(
     keysByKind.set(kind, keys);
     return keys;
   };
-  for (const it of envelopes) {
-    const id = bytesToHex(messageId(client, it.header));
-    const message = opened.get(id) ?? (await verifier.open(it, await keysFor(it.header.topic)));
+
+  for (const envelope of envelopes) {
+    const id = bytesToHex(messageId(client, envelope.header));
+    const message = opened.get(id) ?? (await verifier.open(envelope, await keysFor(envelope.header.topic)));
     if (message === undefined) continue;
     opened.set(id, message);
     found.set(id, message);

@@ -169,16 +169,15 @@ async function bodiesFrom(client: TaskClient, messages: readonly Message[], send
 /** The delivery address, for the order's buyer or maker. Only what the order's digest commits to is returned. */
 export async function readAddress(client: TaskClient, order: Id<"ordr">): Promise<AddressReading> {
   const record = await client.require(orders, order);
-  if (
-    (await serverAccountOf(client)) !== undefined &&
-    (await client.get(orderOutcomes, order)) !== undefined
-  ) {
+  const isServer = (await serverAccountOf(client)) !== undefined;
+  if (isServer && (await client.get(orderOutcomes, order)) !== undefined) {
     throw new InputError(
       "the order has ended, so a server can no longer read its address",
       "Read it in the web app, or with the company's key.",
       "WRONG_STATUS",
     );
   }
+
   const envelopes = await listEnvelopes(client, { kinds: ["address"], id: order }, true);
   // The digest authenticates a match from any sender. Only the buyer's own messages can be a mismatch.
   const matching = (await unverifiedBodies(client, envelopes)).flatMap((body) =>
@@ -188,10 +187,12 @@ export async function readAddress(client: TaskClient, order: Id<"ordr">): Promis
   if (address !== undefined) {
     return { status: "complete", address, town: address.town, country: address.country };
   }
+
   const destination = matching.find((it) => it.kind === "destination");
   const messages = await openEnvelopes(client, envelopes, await client.me());
   const sent = await bodiesFrom(client, messages, record.terms.buyer);
   if (sent.some((it) => it.kind === "address" || destination === undefined)) return { status: "mismatch" };
+
   const isWaiting =
     record.committedAt === undefined &&
     envelopes.some(({ header: { topic } }) => topic.kind === "address" && topic.isFull);

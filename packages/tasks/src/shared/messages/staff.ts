@@ -27,20 +27,24 @@ export async function shareOrderKeys(
   people?: readonly Id<"acct">[],
 ): Promise<readonly Id<"acct">[]> {
   if (client.options.for !== undefined) return [];
+
   const from = await client.me();
   const recipients = people ?? (await defaultRecipients(client));
   const keyring = recipients.length === 0 ? undefined : await findKeyring(client);
   if (keyring === undefined) return [];
+
   const shared: Id<"acct">[] = [];
   for (const to of recipients) {
     const scope = await withProvenState(client, (state) => currentDelegation(state, from, to));
     if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
+
     // MS-14: a server gets only the address keys.
     const server = coversAddresses(scope) ? await getIfReadable(client, managedAccounts, to) : undefined;
     const deviceKeys = (server?.devices ?? [])
       .filter((it) => client.now() <= it.until)
       .map((it) => recipientOfSigningKey(it.key));
     if (deviceKeys.length === 0 && (await activeMessageKey(client, to)) === undefined) continue;
+
     const secrets = keyring.all.map((it) => (server ? it.addresses : it.orders).secret);
     const body = { kind: "orderKeys", secrets } as const;
     const sentAt = timeAfter(client, (await readHeaders(client, { kinds: ["orderKeys"], peer: to })).at(-1));

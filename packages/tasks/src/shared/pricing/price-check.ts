@@ -111,6 +111,7 @@ export async function checkPurchasePrice(
       warning: "The part's size is not known, so its price cannot be checked.",
     };
   }
+
   const card = await client.require(rateCards, purchase.card);
   const part = { size, fundBps, royalty: { amount: royaltiesAndKitFee(terms), currency } };
   const price = quote({ ...card, status: "ACTIVE" }, part, { ...purchase, quantity });
@@ -118,8 +119,10 @@ export async function checkPurchasePrice(
     const warning = OBSTACLE_TEXTS[price.reason] ?? "Your rate card gives no price for this order.";
     return { ordered, expected: undefined, warning };
   }
+
   const expected = Amount.of(price.unitPrice * quantity);
   if (ordered >= expected) return { ordered, expected, warning: undefined };
+
   const change =
     card.revision === purchase.revision ? "" : " You have changed the card since the order was placed.";
   const shortfall = await client.money(expected - ordered, currency);

@@ -28,35 +28,47 @@ async function commitmentLines(
   return texts.length > 1 ? [{ label: "Highest cost", value: (await Promise.all(texts)).join(" + ") }] : [];
 }
 
-/** What an approver must see besides the operation's own fields: its payment or credit, and the terms that it agrees to. */
-export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
-  if (it.kind === "purchase.create") return await commitmentLines(client, it);
-  if (it.kind === "purchase.receive") {
-    return await excessLines(client, await client.require(purchaseOrders, it.purchase), it.deliveries);
-  }
-  if (it.kind === "shipment.adjust") return await adjustmentSummary(client, it, it.items);
-  if (it.kind === "credit.issue" && it.basis.kind === "goods" && (await readAccount(client, it.shipment))) {
-    return await creditSummary(client, it.shipment, it.basis.items);
-  }
-  if (it.kind === "shipment.receive") {
-    const shipment = await client.require(shipments, it.shipment);
-    const accepted = shipment.items.map(({ quantity }, at) => {
-      const found = it.differences.find(({ item }) => item === at);
-      return found ? Math.max(0, quantity - found.missing - found.damaged - found.rejected) : quantity;
-    });
-    const { lines, objections } = await readReceiptTerms(client, it.shipment, shipment, accepted);
-    return [...lines, ...objections.map((value) => ({ label: "Warning", value }))];
-  }
-  if (it.kind !== "purchase.propose" && it.kind !== "purchase.agree") return [];
-  const order = await client.require(purchaseOrders, it.purchase);
+async function receiptLines(
+  client: TaskClient,
+  receipt: Extract<Op, { kind: "shipment.receive" }>,
+): Promise<readonly SummaryLine[]> {
+  const shipment = await client.require(shipments, receipt.shipment);
+  const accepted = shipment.items.map(({ quantity }, at) => {
+    const found = receipt.differences.find(({ item }) => item === at);
+    return found ? Math.max(0, quantity - found.missing - found.damaged - found.rejected) : quantity;
+  });
+
+  const { lines, objections } = await readReceiptTerms(client, receipt.shipment, shipment, accepted);
+  return [...lines, ...objections.map((value) => ({ label: "Warning", value }))];
+}
+
+async function amendmentLines(
+  client: TaskClient,
+  op: Extract<Op, { kind: "purchase.propose" | "purchase.agree" }>,
+): Promise<readonly SummaryLine[]> {
+  const order = await client.require(purchaseOrders, op.purchase);
   // A request for a later revision could agree to a proposal that is made after the approver has looked.
-  if (it.revision !== order.revision) {
+  if (op.revision !== order.revision) {
     return [{ label: "Outcome", value: "Unknown, because the request is not for the current terms" }];
   }
-  if (it.kind === "purchase.propose") return [];
-  return await summaryOfLines(
-    client,
-    await readableLines(client, order.proposal?.change ?? order),
-    order.currency,
-  );
+  if (op.kind === "purchase.propose") return [];
+
+  const lines = await readableLines(client, order.proposal?.change ?? order);
+  return await summaryOfLines(client, lines, order.currency);
+}
+
+/** What an approver must see besides the operation's own fields: its payment or credit, and the terms that it agrees to. */
+export async function purchasingLines(client: TaskClient, op: Op): Promise<readonly SummaryLine[]> {
+  if (op.kind === "purchase.create") return await commitmentLines(client, op);
+  if (op.kind === "purchase.propose" || op.kind === "purchase.agree") return await amendmentLines(client, op);
+  if (op.kind === "purchase.receive") {
+    return await excessLines(client, await client.require(purchaseOrders, op.purchase), op.deliveries);
+  }
+
+  if (op.kind === "shipment.receive") return await receiptLines(client, op);
+  if (op.kind === "shipment.adjust") return await adjustmentSummary(client, op, op.items);
+  if (op.kind === "credit.issue" && op.basis.kind === "goods" && (await readAccount(client, op.shipment))) {
+    return await creditSummary(client, op.shipment, op.basis.items);
+  }
+  return [];
 }

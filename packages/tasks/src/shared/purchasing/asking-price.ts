@@ -41,15 +41,18 @@ export async function readReceiptTerms(
     quantity: Quantity.of(quantity),
     credit: asked && Amount.of(lineAmount(priceOfItem(asked, shipment, at), quantity)),
   }));
+
   const lines = adjusts ? [...(await adjustmentSummary(client, adjusts, items))] : [];
   if (adjusts === undefined || !isGoingBack(shipment)) {
     const cost = items.reduce((sum, it) => sum + (it.credit ?? 0), 0);
     if (asked) lines.push(await moneyLine(client, "You pay, incl. VAT", cost, asked.currency));
     return { fields: { price, credited: undefined }, lines, objections: [] };
   }
+
   const charge = await readAccount(client, adjusts.shipment);
   const sent = shipment.items.map(({ quantity }, at) => ({ item: adjusts.items[at] ?? at, quantity }));
   const proposed = charge ? await readProposedCredits(client, adjusts.shipment, charge, sent) : [];
+
   const objections = accepted.flatMap((quantity, at) =>
     [
       adjusts.changedItems.includes(at) &&

@@ -37,21 +37,25 @@ export async function readChargedLines(
   const order = purchase && (await client.require(purchaseOrders, purchase));
   const { items } = await client.require(shipments, shipment);
   const currency = await purchaseCurrency(client, charge.currency);
+
   // The order's current prices can differ from those at the receipt.
   const unpriced = (order?.lines ?? []).map((it) => ({ ...it, price: undefined }));
   const hidden = await readableLines(client, { lines: unpriced, hiddenPrices });
+
   const describe = async ({ item, quantity, credit }: CreditLine) => {
     const line = charge.lines[item];
     // A request for approval can name any item.
     if (line === undefined) {
       throw new InputError(`the shipment has no item ${item + 1}`, "Check the request.");
     }
+
     const price = line.price ?? (line.line === undefined ? undefined : hidden[line.line]?.price);
     const cost = price && (credits ? lineAmount(price, quantity) : chargedTotal([{ ...line, price }]));
     const part = line.version === undefined ? `Item ${item + 1}` : await versionTitle(client, line.version);
     const { unit } = must(items[item], "the shipment's item");
     return { ...line, quantity, price, part, unit, currency, amount: credit ?? cost };
   };
+
   const lines = credits ?? charge.lines.map(({ quantity }, item) => ({ item, quantity }));
   const rows = await Promise.all(lines.filter((it) => it.quantity > 0).map(describe));
   const total = rows.reduce((sum, it) => sum + (it.amount ?? 0), 0);
@@ -174,8 +178,10 @@ export async function adjustmentSummary(
     { label: ADJUSTMENT_TITLES[purpose], value: reference },
     { label: "Reason", value: reason },
   ];
+
   const charge = purpose === "raise" ? undefined : await readAccount(client, shipment);
   if (charge === undefined) return subject;
+
   const isStated = items.some((it) => it.credit !== undefined);
   const credits = isStated
     ? items
@@ -185,14 +191,11 @@ export async function adjustmentSummary(
     ...(await creditSummary(client, shipment, credits)),
     ...(isStated ? await priceLines(client, shipment, charge, items) : []),
   ];
+
   if (order === undefined) return lines;
-  return [
-    ...lines,
-    {
-      label: "Purchase order",
-      value: reopens
-        ? "The goods are to be delivered again, and are then charged at the order's price"
-        : "Its quantities are reduced",
-    },
-  ];
+
+  const effect = reopens
+    ? "The goods are to be delivered again, and are then charged at the order's price"
+    : "Its quantities are reduced";
+  return [...lines, { label: "Purchase order", value: effect }];
 }

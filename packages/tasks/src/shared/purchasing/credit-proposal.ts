@@ -47,7 +47,8 @@ function shareOf(amount: number, part: number, whole: number): number {
 
 /** Removes goods from the first groups that have the item, and returns their amount. */
 function take(groups: readonly HeldGoods[], { item, quantity }: ItemQuantity): number {
-  let [missing, total]: [number, number] = [quantity, 0];
+  let missing: number = quantity;
+  let total = 0;
   for (const group of groups.filter((it) => it.item === item)) {
     const taken = Math.min(missing, group.quantity);
     const amount = shareOf(group.amount, taken, group.quantity);

@@ -196,25 +196,18 @@ export function checkPackingList(
   if (pallets.map((it) => it.sscc).join() !== shipment.ssccs.join()) {
     throw mismatch("has other pallets than the shipment");
   }
+
   const codes = pallets.flatMap((it) => [it, ...it.cases]).map((it) => it.sscc);
   if (codes.length - pallets.length > CASES_MAX) throw mismatch(`has more than ${CASES_MAX} cases`);
   if (new Set(codes).size < codes.length) throw mismatch("repeats an SSCC");
-  if (
-    pallets.length > 0 &&
-    subtractContents(
-      all,
-      pallets.flatMap((it) => it.contents),
-    )?.length !== 0
-  ) {
+
+  const onPallets = pallets.flatMap((it) => it.contents);
+  if (pallets.length > 0 && subtractContents(all, onPallets)?.length !== 0) {
     throw mismatch("does not add up to the shipment's items");
   }
   for (const { sscc, contents, cases } of pallets) {
-    if (
-      subtractContents(
-        contents,
-        cases.flatMap((it) => it.contents),
-      ) === undefined
-    ) {
+    const inCases = cases.flatMap((it) => it.contents);
+    if (subtractContents(contents, inCases) === undefined) {
       throw mismatch(`has cases that do not match pallet ${sscc}`);
     }
   }

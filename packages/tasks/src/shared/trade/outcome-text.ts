@@ -27,6 +27,7 @@ export async function describeSettlement(
   const { currency } = order.terms;
   const settlement = settlementOf(order, ruling, client.now());
   const payouts = await withProvenState(client, (state) => settlementPayouts(state, order, settlement));
+
   const notes: string[] = [];
   if (ruling.voidUnits.length > 0) {
     const serials = await Promise.all(
@@ -35,6 +36,7 @@ export async function describeSettlement(
     notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
     notes.push("Those that the buyer has received are scrapped. This cannot be undone.");
   }
+
   const { penalty } = settlement.division;
   if (penalty > 0) notes.push(`The maker pays a late penalty of ${await client.money(penalty, currency)}.`);
   if (order.ruling !== undefined) {
@@ -43,11 +45,13 @@ export async function describeSettlement(
   if (payouts.some((it) => it.purpose === "early refund")) {
     notes.push("The early refund has already been paid.");
   }
+
   const { bond, arbiterFee: deposit } = order.terms;
   const { forfeited, arbiterFee } = settlement;
   const toMaker = await client.money(bond - forfeited - arbiterFee.maker, currency);
   const toBuyer = await client.money(deposit - arbiterFee.buyer, currency);
   notes.push(`The maker gets ${toMaker} of its bond back, and the buyer ${toBuyer} of its deposit.`);
+
   return { lines: await paidOutLines(client, payouts, currency), notes };
 }
 
@@ -62,21 +66,30 @@ export async function describeArbiterFee(
   return `Of the arbiter's fee, the buyer pays ${buyer} and the maker ${maker}.`;
 }
 
+async function describeProposedSettlement(
+  client: TaskClient,
+  order: Order,
+  proposal: Extract<OrderProposal, { kind: "settle" }>,
+): Promise<Omit<Summary, "title">> {
+  const { lines, notes: outcome = [] } = await describeSettlement(client, order, proposal.ruling);
+  const { partChanges = 0 } = proposal;
+  const parts = `Changes to the units' parts so far: ${partChanges}. Check the parts. A further change needs a new proposal.`;
+  const notes = partChanges === 0 ? outcome : [parts, ...outcome];
+
+  const warned = (proposal.acknowledged ?? []).map((it) => idToText("unit", it.unit));
+  if (warned.length === 0) return { lines, notes };
+
+  const count = `Units with a warning, which this settlement acknowledges: ${warned.length}.`;
+  return { lines, notes: [count, ...(await warningLines(client.api, warned)), ...notes] };
+}
+
 export async function describeProposal(
   client: TaskClient,
   order: Order,
   proposal: OrderProposal,
 ): Promise<Omit<Summary, "title">> {
-  if (proposal.kind === "settle") {
-    const { lines, notes: outcome = [] } = await describeSettlement(client, order, proposal.ruling);
-    const { partChanges = 0 } = proposal;
-    const parts = `Changes to the units' parts so far: ${partChanges}. Check the parts. A further change needs a new proposal.`;
-    const notes = partChanges === 0 ? outcome : [parts, ...outcome];
-    const warned = (proposal.acknowledged ?? []).map((it) => idToText("unit", it.unit));
-    if (warned.length === 0) return { lines, notes };
-    const count = `Units with a warning, which this settlement acknowledges: ${warned.length}.`;
-    return { lines, notes: [count, ...(await warningLines(client.api, warned)), ...notes] };
-  }
+  if (proposal.kind === "settle") return await describeProposedSettlement(client, order, proposal);
+
   const { terms } = order;
   const { currency } = terms;
   if (proposal.kind === "cancel") {
@@ -85,6 +98,7 @@ export async function describeProposal(
       notes: ["The maker's bond and the buyer's deposit are returned. Open jobs are aborted."],
     };
   }
+
   const after = { ...terms, ...proposal.terms };
   const isReconfigured = !equalBytes(after.configDigest ?? ZERO_DIGEST, terms.configDigest ?? ZERO_DIGEST);
   return {
