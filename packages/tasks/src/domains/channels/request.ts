@@ -172,8 +172,8 @@ export async function requestChannelMembership(
     node: node && (await signNode(base, signer, node)),
   };
 
-  const signature = await signer.sign(fileDigest(request));
-  return { request, json: toJson(requestFile, { request, signature }) };
+  const fileSignature = await signer.sign(fileDigest(request));
+  return { request, json: toJson(requestFile, { request, signature: fileSignature }) };
 }
 
 async function signNode(

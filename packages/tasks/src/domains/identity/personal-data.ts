@@ -35,8 +35,8 @@ async function askEveryServer<Response>(client: TaskClient, route: RegistrarRout
     }
   };
 
-  const servers = await registrarServers(client);
-  const results = await Promise.all(servers.map(ask));
+  const listed = await registrarServers(client);
+  const results = await Promise.all(listed.map(ask));
   const failures = results.flatMap((it) => it.failure ?? []);
   if (failures.length === 0) return results.flatMap((it) => it.answers);
 
