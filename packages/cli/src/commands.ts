@@ -104,25 +104,38 @@ export async function addTopLevelCommands(
 ): Promise<void> {
   const { sessionOf } = host;
   const domains = [...new Set(names.flatMap(domainsOf))];
+
   for (const { name, load } of DOMAINS) {
-    if (domains.some((it) => it.name === name)) (await load?.())?.addCommands(program, sessionOf);
+    if (!domains.some((it) => it.name === name)) continue;
+    const loaded = await load?.();
+    loaded?.addCommands(program, sessionOf);
   }
-  for (const it of domains) for (const read of await readsOf(it)) readCommand(read)(program, sessionOf);
-  for (const it of domains) addTaskCommands(program, await loadTasks(it), sessionOf);
+  for (const domain of domains) {
+    for (const read of await readsOf(domain)) readCommand(read)(program, sessionOf);
+  }
+  for (const domain of domains) addTaskCommands(program, await loadTasks(domain), sessionOf);
+
   for (const [name, add] of Object.entries(OTHER_COMMANDS)) {
     if (names.includes(name)) await add(program, host);
   }
+
   const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
   const lists = await listsOf(domains);
   for (const name of names) addRecordCommands(program, sessionOf, name, nouns, lists);
+
   const groups = DOMAINS.flatMap((it) => Object.entries(it.groups ?? {}));
   const summaries = topLevelCommands(host.disabled).map((it) => [it.name, it.summary] as const);
   describeGroups(program, new Map([...summaries, ...Object.entries(SHARED_GROUPS), ...groups]));
-  for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
-  for (const it of domains) {
-    if (host.disabled.includes(it.name)) {
-      markCommands(program, it.name, [...(await loadTasks(it)), ...(await readsOf(it))]);
-    }
+
+  for (const command of program.commands) {
+    if (!LOCAL_COMMANDS.includes(command.name())) addSignInFlag(command);
+  }
+
+  for (const domain of domains) {
+    if (!host.disabled.includes(domain.name)) continue;
+    const tasks = await loadTasks(domain);
+    const reads = await readsOf(domain);
+    markCommands(program, domain.name, [...tasks, ...reads]);
   }
 }
 

@@ -17,6 +17,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
   // A second signal gets the default behaviour and ends the process.
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => interrupted.abort(name));
   const stdout = watchOutput(process.stdout, () => interrupted.abort("SIGPIPE"));
+
   const hasScreen = isatty(0) && isatty(1) && process.env["TERM"] !== "dumb";
   let hasUserCode = false;
   process.exitCode = await run(process.argv.slice(2), {
@@ -43,5 +44,6 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     // An internal error of the command itself must still end the process.
     if (hasUserCode) process.removeAllListeners("uncaughtException");
   });
+
   if (hasUserCode) process.stderr.write("", () => process.exit());
 }

@@ -51,6 +51,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   const program = rootCommand(io.out, err);
   const known = knownDomainsOf(argv, io);
   const { disabled } = known;
+
   let session: Session | undefined;
   const sessionOf: SessionOf = (command, { keepsRoot = false } = {}) => {
     const options = command.optsWithGlobals<GlobalOptions>();
@@ -60,6 +61,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
     hooks.onSession?.(session);
     return session;
   };
+
   const [name = "", verb] = parseGlobalFlags(argv)?.words ?? [];
   if (TOP_LEVEL_NAMES.includes(name)) {
     program.configureHelp({ sortSubcommands: true });
@@ -67,7 +69,10 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
     const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
     const names = isComplete ? TOP_LEVEL_NAMES : [name];
     await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs, disabled });
-  } else withOverview(program, disabled);
+  } else {
+    withOverview(program, disabled);
+  }
+
   hideDomains(program, disabled);
   checkDomains(program, known, sessionOf, () => session);
   acceptYesFlag(program);
@@ -151,10 +156,12 @@ async function runHere(argv: readonly string[], io: Io): Promise<number> {
   const onSession = (it: Session) => {
     session = it;
   };
+
   try {
     loadSessionModules(channelSessionOf(argv, io));
     const program = await createProgram(argv, io, { err, setExit, onSession });
     await program.parseAsync(withoutHelpIfUnknown(program, argv), { from: "user" });
+
     const lost = await io.flush();
     if (lost === undefined) return exit;
     const advice =
@@ -162,17 +169,16 @@ async function runHere(argv: readonly string[], io: Io): Promise<number> {
     throw new CliError("OUTPUT_FAILED", EXIT.internal, `cannot write the output: ${lost.message}`, advice);
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
+
     const cliError =
       error instanceof CommanderError
         ? ((await misplacedCommand(error, argv, io)) ?? fromCommanderError(error, commanderOutput))
         : toCliError(error);
     if (cliError === undefined) throw error;
     const explained = await withFix(cliError, error, session?.options.as);
-    printError(
-      io,
-      session === undefined ? explained : withChannelAdvice(explained, error, session),
-      argv.includes("--json"),
-    );
+    const advised = session === undefined ? explained : withChannelAdvice(explained, error, session);
+    printError(io, advised, argv.includes("--json"));
+
     const [group, verb] = parseGlobalFlags(argv)?.words ?? argv;
     return group === "node" && verb === "doctor" ? DOCTOR_UNKNOWN : cliError.exit;
   }

@@ -151,6 +151,7 @@ export class DevnetChannel {
         "Use a new --home.",
       );
     }
+
     const client = await main.as("mia");
     const chain = await client.get(chainSpace, SINGLETON_KEY);
     if (chain === undefined) throw client.light.unproven("the state has no chain record");
@@ -162,6 +163,7 @@ export class DevnetChannel {
         secret: await main.secret(name),
       })),
     );
+
     // An interrupted attempt has registered nothing, so its files are of no use.
     rmSync(directory, { recursive: true, force: true });
     const plan = {
@@ -201,13 +203,16 @@ export class DevnetChannel {
   /** Registers the channel on the main chain, unless every member has joined already. */
   private async register({ validators }: Devnet): Promise<void> {
     const { main, id } = this;
-    const record = await (await main.as("mia")).get(channels, id);
+    const mia = await main.as("mia");
+    const record = await mia.get(channels, id);
     if (record !== undefined && record.status !== "PROPOSED") return;
+
     const registrant = await main.once("mia", CHANNEL_NAME);
     await registrant.submit("channel.register", id, () => ({
       kind: "channel.register",
       registration: this.genesis().registration,
     }));
+
     const joins = Object.keys(MEMBERS)
       .slice(0, validators)
       .map(async (name, index) => {

@@ -187,6 +187,7 @@ function loadDevnet({ directory, validators, portBase, access, domains }: Devnet
     );
   }
   requireFormat(directory);
+
   const conflicts = (requested: number | undefined, actual: number) =>
     requested !== undefined && requested !== actual;
   if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {
@@ -208,6 +209,7 @@ function loadDevnet({ directory, validators, portBase, access, domains }: Devnet
       "Omit --domains to keep them, or use another directory for a new network.",
     );
   }
+
   return { ...found, directory };
 }
 
@@ -380,15 +382,14 @@ export function initNode(
     return i === index ? [] : ["--peer", `${key}@${address}`];
   });
   const current = join(nodeHome({ directory }, 0), "config", "ledger.secret");
+  // L-59: a follower can be added after a rotation.
+  const secretFile = index === FOLLOWER && existsSync(current) ? current : join(directory, SECRET_FILE);
+
   const args = [
     "init",
     ...["--home", nodeHome({ directory }, index)],
     ...["--genesis", join(directory, "genesis.json")],
-    // L-59: a follower can be added after a rotation.
-    ...[
-      "--ledger-secret",
-      index === FOLLOWER && existsSync(current) ? current : join(directory, SECRET_FILE),
-    ],
+    ...["--ledger-secret", secretFile],
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
     ...["--port-base", `${ownPortBase}`],
     ...["--api-access", access],
@@ -396,6 +397,7 @@ export function initNode(
     ...peers,
     ...flags,
   ];
+
   const reason = runNodeCommand(host, args, devnetEnv(host, directory));
   if (reason === undefined) return;
   throw new DevnetError(

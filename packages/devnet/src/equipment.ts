@@ -47,7 +47,12 @@ export async function setUpStandard(actors: Actors): Promise<Id<"stnd">> {
 export async function addPrinter(actors: Actors, owner: string, region: string): Promise<Id<"mach">> {
   const serial = `${owner}-printer`;
   const { machine } = await createMachine(await actors.once(owner, serial), {
-    ...{ type: "fabricator", model: "MK4", serial, region, processes: ["fdm"], materials: [MATERIAL] },
+    type: "fabricator",
+    model: "MK4",
+    serial,
+    region,
+    processes: ["fdm"],
+    materials: [MATERIAL],
     newKey: () => actors.signer(serial),
   });
   return machine;

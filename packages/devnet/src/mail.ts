@@ -69,6 +69,7 @@ export async function startMail(devnet: Mailbox["devnet"]): Promise<() => void> 
     import("smtp-server"),
     import("postal-mime"),
   ]);
+
   /** The newest first. */
   const mails: DevnetMail[] = [];
   const receive = async (raw: Buffer, to: string): Promise<void> => {
@@ -76,6 +77,7 @@ export async function startMail(devnet: Mailbox["devnet"]): Promise<() => void> 
     mails.unshift({ to, subject, text, receivedAt: new Date().toISOString() });
     mails.splice(MAILS_MAX);
   };
+
   const smtp = new SMTPServer({
     disabledCommands: ["AUTH", "STARTTLS"],
     disableReverseLookup: true,
@@ -88,11 +90,13 @@ export async function startMail(devnet: Mailbox["devnet"]): Promise<() => void> 
   });
   // A broken connection must not stop the devnet.
   smtp.on("error", () => undefined);
+
   const viewer = createServer((request, response) => respond(mails, request, response));
   const stop = (): void => {
     smtp.server.close();
     viewer.close().closeAllConnections();
   };
+
   await Promise.all([
     once(smtp.server.listen(servicePort(devnet, "smtp"), MAIL_HOST), "listening"),
     once(viewer.listen(servicePort(devnet, "mailViewer"), MAIL_HOST), "listening"),

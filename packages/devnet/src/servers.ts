@@ -163,6 +163,7 @@ export class DevnetServers {
     const { INTEGRATIONS, planServer, startServer } = await import("@touchmark/integrations");
     const { actors } = this;
     const { directory } = actors.devnet;
+
     const ports = {
       port: servicePort(actors.devnet, service),
       "private-port": servicePort(actors.devnet, `${service}Private`),
@@ -174,9 +175,11 @@ export class DevnetServers {
     );
     const dataDirectory = join(directory, "integrations", name);
     const plan = planServer(INTEGRATIONS, config, { nodeUrl: webUrl(actors.devnet, 0), dataDirectory });
+
     const logAt = (level: string) => (message: string) =>
       appendFileSync(join(directory, "logs", `${name}-server.log`), `${level}  ${message}\n`);
     const log = { info: logAt("info"), warn: logAt("warn") };
+
     const { options } = await actors.as(key);
     const server = await startServer(plan, { ...options, onWarning: log.warn }, log);
     this.cleanups.push(() => server.stop());

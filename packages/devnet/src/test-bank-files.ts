@@ -40,12 +40,14 @@ function header(id: string, time: string) {
 }
 
 function entryOf({ id, time, booking: { amount, name, iban, text, paymentId } }: Statement) {
-  const [party, family] = amount < 0 ? ["Cdtr", "ICDT"] : ["Dbtr", "RCDT"];
+  const party = amount < 0 ? "Cdtr" : "Dbtr";
+  const family = amount < 0 ? "ICDT" : "RCDT";
   const reference = parseCreditorReference(text);
   const remittance =
     reference === undefined
       ? leaf("Ustrd", text)
       : element("Strd", element("CdtrRefInf", leaf("Ref", reference)));
+
   const detail = element(
     "TxDtls",
     element("Refs", leaf("EndToEndId", paymentId ?? "NOTPROVIDED")),
@@ -56,6 +58,7 @@ function entryOf({ id, time, booking: { amount, name, iban, text, paymentId } }:
     ),
     text === "" ? undefined : element("RmtInf", remittance),
   );
+
   const code = element("Fmly", leaf("Cd", family), leaf("SubFmlyCd", "ESCT"));
   return element(
     "Ntry",

@@ -137,15 +137,18 @@ export class TestBank {
     for (const name of names) rmSync(join(directory, name));
   }
 
+  /** The ISO 20022 code for a duplicate or a closed account. Undefined if the bank accepts the payment. */
+  private rejectionReason(paymentId: string, iban: string) {
+    if (this.state.bookedIds.includes(paymentId)) return "AM05";
+    if (iban === CLOSED_IBAN) return "AC04";
+    return undefined;
+  }
+
   private pay(name: string): void {
     const path = this.path("outbox", name);
     const payment = readPain001(name, readFileSync(path));
     const { paymentId, iban } = payment;
-    const reason = this.state.bookedIds.includes(paymentId)
-      ? "AM05"
-      : iban === CLOSED_IBAN
-        ? "AC04"
-        : undefined;
+    const reason = this.rejectionReason(paymentId, iban);
     if (reason === undefined) this.book(payment, [paymentId]);
     else writeDurably(this.path("inbox", `rejected-${name}`), pain002(paymentId, reason));
     renameSync(path, this.path("received", name));

@@ -37,6 +37,20 @@ function amountColumn(
   return { ...column, read };
 }
 
+/** A column for each field of the record, under the name and in the form that users see. */
+function recordColumns({ value: { shape } }: ListedEntity): readonly CsvColumn[] {
+  return csvColumns(shape).map(
+    (column): CsvColumn => ({
+      ...column,
+      name: shape.kind === "tuple" ? shownField(shape.fields, column.name) : column.name,
+      read: (row) => {
+        const cell = column.read(row);
+        return column.shape.kind === "list" && cell ? shownJson(column.shape, Object(cell)) : cell;
+      },
+    }),
+  );
+}
+
 /** `leading` names the text fields that each row has in addition to the record's. */
 export async function printRecordsAsCsv(
   session: Session,
@@ -45,16 +59,8 @@ export async function printRecordsAsCsv(
   pages: AsyncIterable<readonly JsonObject[]>,
 ): Promise<void> {
   const text = { kind: "text", min: 0, max: 0 } as const;
-  const { shape } = entity.value;
-  const own = csvColumns(shape).map(
-    (it): CsvColumn => ({
-      ...it,
-      name: shape.kind === "tuple" ? shownField(shape.fields, it.name) : it.name,
-      read: (row) =>
-        it.shape.kind === "list" && it.read(row) ? shownJson(it.shape, Object(it.read(row))) : it.read(row),
-    }),
-  );
-  const all = [...leading.flatMap((it) => csvColumns(text, [it])), ...own];
+  const all = [...leading.flatMap((it) => csvColumns(text, [it])), ...recordColumns(entity)];
+
   const isAmount = (it: CsvColumn) => it.shape === Amount.schema.shape;
   const decimals = all.some(isAmount) ? await readDecimals(session) : new Map<unknown, number>();
   const currencyOf = ({ name }: CsvColumn) =>
@@ -62,6 +68,7 @@ export async function printRecordsAsCsv(
       .map((wanted) => all.find((it) => it.name === wanted))
       .find((it) => it !== undefined);
   const columns = all.map((it) => (isAmount(it) ? amountColumn(it, currencyOf(it), decimals) : it));
+
   for await (const rows of pages) {
     const cells = rows.map((row) => Object.fromEntries(columns.map((it) => [it.name, it.read(row)])));
     session.out.list(

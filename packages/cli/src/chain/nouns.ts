@@ -1,6 +1,6 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage, isReadDenied } from "@touchmark/client";
-import { parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
   parseEntryKey,
@@ -106,9 +106,9 @@ async function readable(
   );
 }
 
-async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
-  const { api, out, isJson } = session;
-  const light = await session.light();
+/** Reads a record, or only its public part if the reader may not see all of it. */
+async function readPermittedEntry(session: Session, light: LightClient | undefined, key: Uint8Array) {
+  const { api } = session;
   const read = async (at: Uint8Array) => {
     const entry = await (light === undefined ? api.proof(at) : light.readEntry(at));
     return {
@@ -118,17 +118,26 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       isPublicPart: at !== key,
     };
   };
-  const { height, record, shape, isPublicPart } = await read(key).catch((error: unknown) => {
+
+  return await read(key).catch((error: unknown) => {
     const publicPart = isReadDenied(error) ? projectionKeyOf(key) : undefined;
     if (publicPart === undefined) throw error;
     return read(publicPart);
   });
+}
+
+async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
+  const { api, out, isJson } = session;
+  const light = await session.light();
+  const { height, record, shape, isPublicPart } = await readPermittedEntry(session, light, key);
   if (record === undefined) throw notFoundError(`${id} not found`);
+
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(await provenReader(session), subject));
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
+
   if (isJson) {
     return out.record({
       warnings,
@@ -141,9 +150,11 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       record: shape ? shownJson(shape, record) : record,
     });
   }
+
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
+
   if (isPublicPart) {
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   }
@@ -286,6 +297,71 @@ async function printPage(
   out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
 }
 
+/** What `list` reads. */
+interface Listing {
+  readonly entity: ListedEntity;
+  readonly as: string | undefined;
+  readonly role: string | undefined;
+  /** The filters, with the full id for `of` and the exact name for `status`. */
+  readonly query: Omit<ListOptions, "limit" | "as" | "role">;
+  /** The number of rows of a page, or with --csv of the whole output. */
+  readonly count: number;
+  /** Whether the serial numbers of the reader's batches follow the last record. */
+  readonly hasPieces: boolean;
+}
+
+/** Adds the counters and the authenticity result to each listed record. */
+async function rowsOfPage(
+  session: Session,
+  entity: ListedEntity,
+  listed: readonly { readonly id: unknown; readonly record: unknown }[],
+): Promise<{ readonly items: JsonObject[]; readonly records: unknown[] }> {
+  const items: JsonObject[] = [];
+  const records: unknown[] = [];
+  for (const item of listed) {
+    const { id, record } = objectOf(toJson(recordOf(entity), item));
+    const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
+    const row = { id: `${id}`, ...objectOf(record), ...counters };
+    const checked = await withAuthenticity(session, row, item.record);
+    items.push(checked.row);
+    records.push({ ...item, record: checked.record });
+  }
+  return { items, records };
+}
+
+/** Returns the function that reads the page after a cursor. */
+function pageReader(session: Session, { entity, as, role, query, count, hasPieces }: Listing) {
+  const signingFlags = as ? { as } : {};
+  return async (after: string | undefined) => {
+    const filters = {
+      ...query,
+      ...periodOf(query),
+      ...(after && { after }),
+      limit: Math.min(count, LIMIT_MAX),
+    };
+    const readRecords = async () =>
+      needsSearch(entity, { ...filters, role })
+        ? await withInvocation(session, signingFlags, (cli) =>
+            searchPage(cli.client, entity, { ...filters, role }),
+          )
+        : await session.api.list(entity, filters);
+
+    const isPastUnits = hasPieces && PIECES_CURSOR.test(filters.after ?? "");
+    const page = isPastUnits ? { items: [], next: undefined } : await readRecords();
+    const { items, records } = await rowsOfPage(session, entity, page.items);
+    if (!hasPieces || page.next !== undefined) return { items, records, next: page.next };
+
+    const rest = await withInvocation(session, signingFlags, (cli) =>
+      listPieces(cli, { ...filters, role }, filters.limit - items.length),
+    );
+    return {
+      items: [...items, ...rest.pieces.map((it): JsonObject => it.row)],
+      records: [...records, ...rest.pieces],
+      next: rest.next,
+    };
+  };
+}
+
 function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
   const { noun: name, path } = entity;
   const hasFilters = entity.linkIndex !== undefined;
@@ -297,7 +373,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     flags: [...PAGE_FLAGS, ...filterFlags(entity), ...(roles.length > 0 ? [roleFlag] : [])],
     csv: true,
   }).onSession(async (session, { limit, as, role, ...query }: ListOptions) => {
-    const { api, out, isJson } = session;
+    const { out, isJson } = session;
     const count = session.isCsv
       ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
       : parseInteger("--limit", limit, 1, LIMIT_MAX);
@@ -305,48 +381,20 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     const of = query.of === undefined ? {} : { of: await fullIdOfAnyKind(session, query.of) };
     const hasAuthenticity = name === "unit" || name === "seal";
     const light = hasAuthenticity ? await session.light() : undefined;
-    const read = async (after: string | undefined) => {
-      const filters = {
-        ...query,
-        ...status,
-        ...of,
-        ...periodOf(query),
-        ...(after && { after }),
-        limit: Math.min(count, LIMIT_MAX),
-      };
-      const hasPieces = name === "unit" && light !== undefined;
-      const readRecords = async () =>
-        needsSearch(entity, { ...filters, role })
-          ? await withInvocation(session, as ? { as } : {}, (cli) =>
-              searchPage(cli.client, entity, { ...filters, role }),
-            )
-          : await api.list(entity, filters);
-      const isPastUnits = hasPieces && PIECES_CURSOR.test(filters.after ?? "");
-      const page = isPastUnits ? { items: [], next: undefined } : await readRecords();
-      const items: JsonObject[] = [];
-      const records: unknown[] = [];
-      for (const item of page.items) {
-        const { id, record } = objectOf(toJson(recordOf(entity), item));
-        const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
-        const row = { id: `${id}`, ...objectOf(record), ...counters };
-        const checked = await withAuthenticity(session, row, item.record);
-        items.push(checked.row);
-        records.push({ ...item, record: checked.record });
-      }
-      if (!hasPieces || page.next !== undefined) return { items, records, next: page.next };
-      const rest = await withInvocation(session, as ? { as } : {}, (cli) =>
-        listPieces(cli, { ...filters, role }, filters.limit - items.length),
-      );
-      return {
-        items: [...items, ...rest.pieces.map((it): JsonObject => it.row)],
-        records: [...records, ...rest.pieces],
-        next: rest.next,
-      };
-    };
+
+    const read = pageReader(session, {
+      entity,
+      as,
+      role,
+      query: { ...query, ...status, ...of },
+      count,
+      hasPieces: name === "unit" && light !== undefined,
+    });
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);
     if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
     else await printPage(session, entity, list, leading, page);
+
     if (light !== undefined) {
       out.note(
         "Only the authenticity and the public fields of checked rows are verified. `touchmark unit verify ID` gives the reasons.",
@@ -354,6 +402,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     } else {
       out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
     }
+
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

@@ -68,6 +68,26 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final" }: Submit
   return { wait, timeoutMs, signal: io.interrupted };
 }
 
+async function requireModulesOf(session: Session, op: Op): Promise<void> {
+  const isCustom = registry.operations.some((it) => it.name === op.kind && isCustomNumber(it.number));
+  if (!isCustom) return;
+
+  const { modules } = await withInvocation(session, {}, ({ client }) => client.ledgerVersions());
+  requireActiveModules(modules);
+}
+
+/** The pending transaction is not adopted, because the key may stand for a second, identical payment. */
+async function requireNotPendingWithoutKey(session: Session, fingerprint: string): Promise<void> {
+  const pending = await Journal.pending(session.journalHome).get(fingerprint);
+  if (!pending) return;
+  throw new CliError(
+    "OUTCOME_PENDING",
+    EXIT.pending,
+    "the same request was sent without --once, and its outcome is not known yet",
+    "Run the command without --once to learn that outcome. Nothing new was signed.",
+  );
+}
+
 /**
  * Signs and submits an operation, or prints it. `request` is the same whenever the same command is
  * repeated. It is needed if the operation is not, for example because it contains a relative time.
@@ -84,6 +104,7 @@ export async function signAndSubmit(
   const signing = parseSigningFlags(options);
   const submitOptions = parseSubmitFlags(session, options);
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
+
   const sender = await session.publicKey(options.as);
   const chain = options.chain ?? (await session.chainId());
   const sign = (ops: readonly Op[]) => session.sign(ops, { ...signing, chain });
@@ -91,29 +112,18 @@ export async function signAndSubmit(
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
   }
-  if (registry.operations.some((it) => it.name === op.kind && isCustomNumber(it.number))) {
-    const { modules } = await withInvocation(session, {}, ({ client }) => client.ledgerVersions());
-    requireActiveModules(modules);
-  }
+
+  await requireModulesOf(session, op);
+
   const actor = signing.for && bytesToHex(signing.for);
   const fingerprint = createHash("sha256")
     .update(JSON.stringify([chain, sender, actor, request]))
     .digest("hex");
   const outbox =
     once === undefined ? Journal.pending(session.journalHome) : Journal.once(session.journalHome);
-  // The pending transaction is not adopted, because the key may stand for a second, identical payment.
-  if (
-    once !== undefined &&
-    !(await outbox.get(once)) &&
-    (await Journal.pending(session.journalHome).get(fingerprint))
-  ) {
-    throw new CliError(
-      "OUTCOME_PENDING",
-      EXIT.pending,
-      "the same request was sent without --once, and its outcome is not known yet",
-      "Run the command without --once to learn that outcome. Nothing new was signed.",
-    );
-  }
+  const isNewKey = once !== undefined && !(await outbox.get(once));
+  if (isNewKey) await requireNotPendingWithoutKey(session, fingerprint);
+
   if (session.isDryRun) {
     const isResent = (await outbox.get(once ?? fingerprint)) !== undefined;
     return await withInvocation(session, {}, async (cli) => {
@@ -123,6 +133,7 @@ export async function signAndSubmit(
       await reportDryRun(cli, await DryRunStop.after(client, [op], result));
     });
   }
+
   const services = { outbox, submitter: await session.submitter() };
   const outcome = await submitOnce(
     services,
@@ -184,11 +195,13 @@ function addVerb(
   const command = inDomain(optionalDomainOf("operation", name), noun.command(verb))
     .description(`${description}\n\nSubmitted by: ${who}`)
     .summary(description.replace(/\.(?:\s.*)?$/s, ""));
+
   for (const field of fields) {
     const flags = `${flagOf(command, field)} <value>`;
     if (field.isOptional) command.option(flags, field.format);
     else command.addOption(requiredOption(flags, field.format));
   }
+
   withFlags(command, TRANSACTION_FLAGS).action(
     async (options: SubmitFlags & Readonly<Record<string, unknown>>, self: Command) => {
       const session = sessionOf(self);
@@ -197,13 +210,15 @@ function addVerb(
         const value = options[new Option(flagOf(command, field)).attributeName()];
         if (typeof value === "string") texts[field.name] = await fullId(session, field.idKind ?? "", value);
       }
+
       const actor = options.for === undefined ? {} : { for: await fullId(session, "acct", options.for) };
       await submitTexts(session, name, texts, { ...options, ...actor });
     },
   );
-  const samples = fields.flatMap((it) =>
-    it.isOptional ? [] : [`${flagOf(command, it)} ${quoted(it.sample)}`],
-  );
+
+  const samples = fields
+    .filter((it) => !it.isOptional)
+    .map((it) => `${flagOf(command, it)} ${quoted(it.sample)}`);
   withExample(command, ["chain op", name.replace(".", " "), ...samples].join(" "));
 }
 

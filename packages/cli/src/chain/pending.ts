@@ -46,6 +46,7 @@ async function resolveAll(session: Session): Promise<void> {
   const submitter = await session.submitter();
   const chainId = await session.chainId();
   const pending = pendingTransactions(session).filter((it) => it.transaction.chainId === chainId);
+
   const resolved = new Map<string, Outcome>();
   const rows = await Promise.all(
     pending.map(async ({ run, key, transaction, txid }) => {
@@ -60,10 +61,13 @@ async function resolveAll(session: Session): Promise<void> {
       }
     }),
   );
+
   out.list(["txid", "operations", "status", "code", "isProven", "isStep"], rows, NONE_PENDING);
   if (rows.some((it) => it.isStep)) out.note(UNFINISHED);
   if (rows.length > 0 && !isJson && (await session.trusted()) === undefined) out.verification(false);
+
   for (const [key, outcome] of resolved) await settle(session, key, outcome);
+
   const unknown = rows.filter((it) => it.status === "unknown").length;
   if (unknown === 0) return;
   const advice =

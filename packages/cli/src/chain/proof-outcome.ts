@@ -36,10 +36,12 @@ export async function printProofOutcome(
     seal,
     challenge: challengeOf(outcome),
   });
+
   // A refusal for another reason, such as the sender's quota, says nothing about the item. It has its own advice.
   const isUnrelated =
     outcome.kind !== "ok" && outcome.kind !== "received" && !isChipRefusal(outcome.code ?? "");
   if (isUnrelated && authenticity.result === "unverified") return await printOutcome(session, outcome);
+
   const { isVerified: isProven, isResent } = outcome;
   if (isJson) {
     out.record({ authenticity: authenticityJson(authenticity), ...outcomeRow(outcome), isProven, isResent });
@@ -49,5 +51,6 @@ export async function printProofOutcome(
     const state = status === "ok" ? "recorded" : status;
     out.record({ txid, proof: isProven ? state : `${state} (not verified)`, code, reason });
   }
+
   requireGenuine(authenticity);
 }

@@ -239,15 +239,18 @@ export const addEventsCommand = command("chain events", {
   // The other nodes do not accept the API key, so a reconnection to them would skip private events.
   session.readAccess.warnIfAnonymous();
   const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
+
   if (from !== undefined && parseCursor(from) === undefined) {
     throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
   }
   const maxCount =
     limit === undefined ? Number.POSITIVE_INFINITY : parseInteger("--limit", limit, 1, 1_000_000_000);
+
   // The feed retries forever, so check first that at least one node is reachable.
   await Promise.any(apis.map((it) => it.status())).catch((failed: unknown) => {
     throw failed instanceof AggregateError ? failed.errors[0] : failed;
   });
+
   const stop = new AbortController();
   const signal = AbortSignal.any([io.interrupted, stop.signal]);
   const onDisconnect = (cause: unknown) => {
@@ -256,16 +259,15 @@ export const addEventsCommand = command("chain events", {
     const reason = cause instanceof Error ? cause.message : "closed by the node";
     io.err(`Event stream interrupted (${printable(reason)}). Reconnecting.\n`);
   };
-  let count = 0;
-  const feed = await openFeed(
-    session,
-    { apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) },
-    complete,
-  );
+  const start = from === undefined ? {} : { from };
+  const feed = await openFeed(session, { apis, signal, onDisconnect, ...start }, complete);
+
   if (session.isCsv) out.list(EVENT_COLUMNS, [], "");
-  for await (const it of feed) {
-    printEvent(session, it);
-    if (++count >= maxCount) {
+  let count = 0;
+  for await (const event of feed) {
+    printEvent(session, event);
+    count++;
+    if (count >= maxCount) {
       stop.abort();
       return;
     }

@@ -63,14 +63,17 @@ async function provenResponse(
 ): Promise<TransactionResponse | undefined> {
   const light = await session.light();
   if (light === undefined) return undefined;
+
   const signed = signedOf(session, claim);
   const { api } = session;
   const proven = await (signed ? proveOutcome(api, light, signed) : proveReceipt(api, light, claim.txid));
   if (proven === undefined) {
     // Proving expiry takes the transaction's validity period.
-    if (claim.status === "received" || (claim.status === "expired" && signed === undefined)) return undefined;
+    const isUnprovable = claim.status === "received" || (claim.status === "expired" && signed === undefined);
+    if (isUnprovable) return undefined;
     throw light.unproven(`no proof of the outcome "${claim.status}"`);
   }
+
   const { kind: status, code, height, time } = proven;
   const details = claim.failure?.code === code ? claim.failure : undefined;
   const failure = code && {
@@ -98,6 +101,21 @@ const sendCommand = command("chain tx send <file>", {
   await send(session, transaction, options);
 });
 
+function printTimestamps({ out, isCsv }: Session, { timestamps, time }: TransactionResponse): void {
+  const unit = isCsv ? "" : " ns";
+  const rows = timestamps.map(({ lane, timestamp }) => ({
+    validator: bytesToHex(lane),
+    timestamp: timestamp.toString(),
+    ...(time === undefined ? {} : { fromTime: `${timestamp - time}${unit}` }),
+  }));
+  out.list(
+    ["validator", "timestamp", "fromTime"],
+    rows,
+    "This node has no receive timestamps for the transaction.",
+    { times: ["timestamp"] },
+  );
+}
+
 const getCommand = command("chain tx get <txid>", {
   summary: "Show a transaction's outcome and each validator's receive timestamp",
   examples: ["chain tx get 9f86d081…"],
@@ -108,13 +126,16 @@ const getCommand = command("chain tx get <txid>", {
   if (bytes?.length !== TXID_BYTES) {
     throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
   }
+
   session.readAccess.warnIfAnonymous();
   const claim = await session.api.transaction(toTxid(bytes));
   const proven = await provenResponse(session, claim);
   const response = proven ?? claim;
   const isProven = proven !== undefined;
+
   const json = toJson(transactionResponse, response);
   if (isJson) return out.record({ ...objectOf(json), isProven });
+
   const { status, height, index, time, failure } = response;
   out.record({
     txid: text,
@@ -124,21 +145,13 @@ const getCommand = command("chain tx get <txid>", {
     code: failure?.code,
     reason: failure?.title,
   });
+
   if (isProven) out.note("Verified. The rest is the node's own report.");
   else if ((await session.trusted()) === undefined) out.verification(false);
   else out.unproven("`touchmark chain tx send` proves the outcome of a signed transaction.");
+
   out.record({ index });
-  const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
-    validator: bytesToHex(lane),
-    timestamp: timestamp.toString(),
-    ...(time === undefined ? {} : { fromTime: `${timestamp - time}${session.isCsv ? "" : " ns"}` }),
-  }));
-  out.list(
-    ["validator", "timestamp", "fromTime"],
-    timestamps,
-    "This node has no receive timestamps for the transaction.",
-    { times: ["timestamp"] },
-  );
+  printTimestamps(session, response);
 });
 
 const signCommand = command("chain tx sign <file>", {

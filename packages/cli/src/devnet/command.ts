@@ -175,6 +175,7 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
       "Pass --protocol a file that exports rules or createReplica.",
     );
   }
+
   const plan = {
     directory,
     access,
@@ -188,15 +189,18 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
   if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped") {
     return await useRunningDevnet(session, existing, options);
   }
+
   if (existing !== undefined && protocol !== undefined && protocolOf(existing) === undefined) {
     throw usageError(
       `the devnet in ${directory} uses the standard protocol`,
       "Create a separate devnet for the fork with --home DIRECTORY.",
     );
   }
+
   await requireFreePorts(existing ?? plan, servicesOf(options));
   out.note(`Starting a local network in ${directory}`);
-  await startDevnet(session, existing ?? (await openDevnet(io, plan)), options);
+  const devnet = existing ?? (await openDevnet(io, plan));
+  await startDevnet(session, devnet, options);
 }
 
 /** Runs the demos on a devnet that another process started, and leaves it running. */
@@ -212,6 +216,7 @@ async function useRunningDevnet(
       "Stop it first, or create a separate devnet with --home DIRECTORY --port-base PORT.",
     );
   }
+
   out.note(`Using the running network in ${devnet.directory}`);
   let status = await devnetStatus(io, devnet);
   if (status === "starting") out.note("  Wait until its setup and its demo have finished");
@@ -219,6 +224,7 @@ async function useRunningDevnet(
     await systemTimer.sleep(STATUS_INTERVAL_MS, io.interrupted);
     status = await devnetStatus(io, devnet);
   }
+
   try {
     if (status === "stopped") {
       throw usageError("the devnet has stopped", "Run this command again to start it.");
@@ -230,17 +236,38 @@ async function useRunningDevnet(
   out.note("", `The network is still running: ${url}`);
 }
 
-async function startDevnet(
-  session: Session,
-  devnet: Devnet,
-  { demo, exit, protocol, servers: hasServers }: DevnetOptions,
-): Promise<void> {
+/** Returns the unit that the demo made. Unless `exit` is set, an expected failure of the demo is only printed. */
+async function runDemosAtStart(
+  out: Output,
+  context: Omit<Demo, "apis" | "out">,
+  { demo, exit }: DevnetOptions,
+  signal: AbortSignal,
+): Promise<Id<"unit"> | undefined> {
+  try {
+    return await runDemos(out, context, demo);
+  } catch (error) {
+    // Users may have changed what the demo needs, and their network must still start.
+    const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+    if (failure === undefined) throw error;
+    out.note(
+      "",
+      `The demo stopped: ${failure.message}.`,
+      `To start again from an empty ledger, delete ${context.actors.devnet.directory}.`,
+    );
+    return undefined;
+  }
+}
+
+async function startDevnet(session: Session, devnet: Devnet, options: DevnetOptions): Promise<void> {
   const { io, out } = session;
+  const { demo, exit, protocol, servers: hasServers } = options;
+
   if (protocol !== undefined) setProtocol(io, devnet, resolve(protocol));
   const fork = protocolOf(devnet);
   if (fork !== undefined) out.note(`  Use the consensus protocol in ${fork}`);
   out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
   ignoreHangUp(session);
+
   const nodes = new NodeProcesses(io, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);
@@ -253,6 +280,7 @@ async function startDevnet(
     service.close();
     return Promise.all([servers.stop(), channel.stop()]).finally(() => nodes.stop());
   };
+
   try {
     await service.listen();
     await nodes.waitUntilHealthy(signal);
@@ -260,22 +288,15 @@ async function startDevnet(
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos(out, { actors, channel, servers }, demo).catch((error: unknown) => {
-      // Users may have changed what the demo needs, and their network must still start.
-      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
-      if (failure === undefined) throw error;
-      out.note(
-        "",
-        `The demo stopped: ${failure.message}.`,
-        `To start again from an empty ledger, delete ${devnet.directory}.`,
-      );
-      return undefined;
-    });
+
+    const unit = await runDemosAtStart(out, { actors, channel, servers }, options, signal);
+
     const startsServers = hasServers === true && exit !== true && !signal.aborted;
     if (startsServers) await servers.start();
     const maker = startsServers && demo !== undefined ? await servers.startMaker() : undefined;
     service.isReady = exit !== true;
     printWelcome(session, devnet, { selection, unit, maker, hasServers: startsServers });
+
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
   } catch (error) {
@@ -286,6 +307,7 @@ async function startDevnet(
     if (io.interrupted.aborted) return out.note("", STOPPED);
     throw error;
   }
+
   await stop();
   out.note("", STOPPED);
 }

@@ -26,23 +26,26 @@ const serveCommand = command("integrations serve", {
   const { session, client } = cli;
   const { library, plan } = await loadIntegrations(session, flags);
   if (flags.check) return cli.done({ message: "The configuration is valid." });
+
   const logAt = (level: string) => (message: string) =>
     session.out.log({ level, message }, `${level}  ${message}`);
   const log = { info: logAt("info"), warn: logAt("warn") };
+
   const { apis, trusted, crypto, spool, timeoutMs } = client.options;
   const { keyFile } = plan.settings;
   const key =
     keyFile === undefined ? client.options.key : nativeSignerOf(await session.keys.readFile(keyFile));
   const options = { apis, trusted, crypto, key, spool, timeoutMs, onWarning: log.warn };
+
   const starting = library.startServer(plan, options, log);
-  session.io.onHangUp?.(
-    () =>
-      void starting.then(
-        (it) => it.reloadCertificate(),
-        () => undefined,
-      ),
-  );
+  session.io.onHangUp?.(() => {
+    void starting.then(
+      (it) => it.reloadCertificate(),
+      () => undefined,
+    );
+  });
   const server = await starting;
+
   const { publicUrl, privateUrl } = plan.settings;
   log.info(
     `The integration server is running at ${publicUrl}, and for your own systems at ${privateUrl}. Press Ctrl-C to stop it.`,

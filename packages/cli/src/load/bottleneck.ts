@@ -300,6 +300,7 @@ export function bottleneckOf(run: Measurements, resources: Resources): Bottlenec
       advice: "Run a longer test.",
     };
   }
+
   const slow = slowPeriods(run);
   const failure = mainFailure(run);
   const { measured } = run;
@@ -308,6 +309,7 @@ export function bottleneckOf(run: Measurements, resources: Resources): Bottlenec
     to: Math.min(measured.to, slow.at(-1)?.to ?? measured.to),
   };
   const evidence = evidenceOf(resources, window);
+
   const keptUp = slow.length === 0 && failure === undefined;
   if (keptUp && run.ms < run.total.to) {
     return {
@@ -323,10 +325,10 @@ export function bottleneckOf(run: Measurements, resources: Resources): Bottlenec
       advice: "To find the peak, raise --rate.",
     };
   }
+
   const refused = failure && causeOfFailure(failure.code, failure.text);
-  if (refused !== undefined && (slow.length === 0 || (failure?.share ?? 0) >= MAINLY_FAILED_SHARE)) {
-    return refused;
-  }
+  const hasMainlyFailed = (failure?.share ?? 0) >= MAINLY_FAILED_SHARE;
+  if (refused !== undefined && (slow.length === 0 || hasMainlyFailed)) return refused;
   return (
     restart(resources) ??
     busyThread(evidence) ??

@@ -183,6 +183,17 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
   }
 }
 
+/** Reads the workload file and the flags. */
+async function settingsOf(
+  { io, apis }: Session,
+  file: string | undefined,
+  flags: LoadFlags,
+): Promise<Settings> {
+  if (file === undefined) return readSettings(undefined, flags, apis.length);
+  const text = isWorkloadCode(file) ? "" : await readText(io, file);
+  return readSettings({ name: file, text }, flags, apis.length);
+}
+
 /** Generates load on a network and checks it against latency and failure targets. */
 export function addLoadCommand(
   program: Command,
@@ -207,17 +218,14 @@ export function addLoadCommand(
     .action(async (file: string | undefined, flags: LoadFlags, command: Command) => {
       const session = sessionOf(command);
       const { io, options } = session;
-      const source =
-        file === undefined
-          ? undefined
-          : { name: file, text: isWorkloadCode(file) ? "" : await readText(io, file) };
-      const settings = readSettings(source, flags, session.apis.length);
+      const settings = await settingsOf(session, file, flags);
       if (settings.workload.kind === "custom") {
         io.superviseUserCode?.((error) =>
           io.err(`The workload failed outside a step: ${describeFailure(error)}. Await every promise.\n`),
         );
       }
       if (flags.html !== undefined) checkReportPath(flags.html);
+
       const urls = session.apis.map((it) => it.url);
       const sources = metricsSources(settings.metrics, urls, io.env["TOUCHMARK_METRICS_AUTHORIZATION"]);
       // --as can name several keys, but a session signs in with one.
@@ -225,20 +233,19 @@ export function addLoadCommand(
       const reading = readAs === undefined ? session : new Session(io, { ...options, readAs });
       const nodeVersions = await checkNodes(reading).catch(setupFailure(session));
       await checkMetrics(session, sources);
+
       const seed = settings.workload.kind === "custom" ? settings.seed : undefined;
       const identity = { version: manifest.version, nodeVersion: nodeVersions.join(", "), seed };
       const duration = Duration.of(BigInt(durationOf(settings.stages)) * MILLISECOND);
       io.err(`The test will run for ${durationInWords(duration)}, plus setup and clean-up.\n`);
+
       const workload = await prepareWorkload(reading, settings.workload).catch(setupFailure(session));
       try {
         await preflight(session, workload, settings.seed).catch(setupFailure(session));
         const about = describe(workload, settings, identity);
-        const { run, ...findings } = await measure(
-          session,
-          workload,
-          settings,
-          new Resources(sources, settings.processes),
-        );
+        const resources = new Resources(sources, settings.processes);
+        const { run, ...findings } = await measure(session, workload, settings, resources);
+
         printReport(session, run, findings, identity);
         if (flags.html !== undefined) {
           writeReport(flags.html, htmlReport(run, { about, ...findings }), "w");

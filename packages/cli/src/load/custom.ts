@@ -128,23 +128,27 @@ export async function startCustom(plan: CustomPlan, stopped: AbortSignal): Promi
   const signal = afterCleanUpTime(stopped);
   const { timeoutMs } = plan.nodes;
   setMaxListeners(0, signal);
+
   const workload = await inHook("start", signal, async () => {
     const started = await definition.start(contextOf(plan, signal), plan.data);
     if (typeof started?.request === "function") return started;
     throw new TypeError("it must return { request } or the result of flows()");
   });
+
   const actions = new Set<string>();
   const request: Workload["request"] = (seq, random) => {
     const sent = workload.request(seq, random);
     if (typeof sent?.action !== "string" || !(sent.result instanceof Promise)) {
       throw new TypeError("request() must return the result of step(), and must not be async");
     }
-    const hasTooMany = actions.add(sent.action).size > ACTIONS_MAX;
+    actions.add(sent.action);
+    const hasTooMany = actions.size > ACTIONS_MAX;
     const result = withTimeout(sent.result, STEP_TIMEOUT_FACTOR * timeoutMs, signal).finally(() => {
       if (hasTooMany) throw new Error(`its steps have more than ${ACTIONS_MAX} different names`);
     });
     return { ...sent, result };
   };
+
   const phase = <T>(name: string, run: () => Promise<T>) =>
     inWorkload(name, () => withTimeout(run(), PHASE_TIMEOUT_FACTOR * timeoutMs, signal));
   return {

@@ -96,6 +96,7 @@ async function prepareChild(
   });
   ended.addEventListener("abort", () => child.kill("SIGKILL"));
   const send = (message: ParentMessage) => child.connected && child.send(message);
+
   const ready = Promise.withResolvers<void>();
   const done = Promise.withResolvers<GeneratorResult | undefined>();
   const fail = (text: string) => {
@@ -103,16 +104,31 @@ async function prepareChild(
     ready.resolve();
     done.resolve(undefined);
   };
+
   child.on("error", (error) => fail(error.message));
   child.on("close", (code, signal) => fail(`a generator process exited with ${code ?? signal}`));
   child.on("message", (message: ChildMessage) => {
-    if (message.kind === "samples") for (const sample of message.samples) listener.onSample(sample);
-    else if (message.kind === "reading") listener.onReading(message.at, message.values);
-    else if (message.kind === "failure") listener.onFailure(message.text);
-    else if (message.kind === "done") done.resolve(message.result);
-    else if (message.kind === "listening") send({ kind: "prepare", plan });
-    else ready.resolve();
+    switch (message.kind) {
+      case "samples":
+        for (const sample of message.samples) listener.onSample(sample);
+        break;
+      case "reading":
+        listener.onReading(message.at, message.values);
+        break;
+      case "failure":
+        listener.onFailure(message.text);
+        break;
+      case "done":
+        done.resolve(message.result);
+        break;
+      case "listening":
+        send({ kind: "prepare", plan });
+        break;
+      default:
+        ready.resolve();
+    }
   });
+
   await ready.promise;
   return () => {
     onAbort(stopped, () => send({ kind: "stop" }));
@@ -137,6 +153,7 @@ export async function generate(
   const failed = new AbortController();
   const ended = new AbortController();
   const stopped = AbortSignal.any([interrupted, failed.signal]);
+
   const prepared = resources.generators.map((history, index, { length: count }) => {
     const share = { index, count };
     const plan = {
@@ -155,14 +172,17 @@ export async function generate(
       ? prepareGenerator(plan, stopped, listener)
       : prepareChild(plan, stopped, listener, ended.signal);
   });
+
   try {
     const generators = await Promise.all(prepared);
     onStart();
     const startedAt = performance.now();
     onAbort(stopped, () => measurements.stop(performance.now() - startedAt));
     const watching = resources.watch({ ms: durationOf(stages), intervalMs }, stopped);
-    const results = (await Promise.all(generators.map((run) => run()))).filter((it) => it !== undefined);
+    const outcomes = await Promise.all(generators.map((run) => run()));
+    const results = outcomes.filter((it) => it !== undefined);
     await watching;
+
     for (const { summary } of results) measurements.addSummary(summary);
     const errors = failed.signal.aborted ? [String(failed.signal.reason)] : [];
     return { openOrders: results.reduce((sum, it) => sum + it.openOrders, 0), errors };

@@ -138,25 +138,42 @@ function resourcesOf(run: Measurements, { nodes, generators }: Resources): strin
   ].join("\n");
 }
 
-export function htmlReport(
-  run: Measurements,
-  { about, resources, limitedBy, missed, warnings }: ReportContext,
-): string {
-  const notice = (style: string) => (text: string) => `<p class="${style}">${escapeHtml(text)}</p>`;
-  const section = (title: string, table: string, style = "") =>
-    table === "" ? "" : `<h2>${title}</h2><div class="${style}">${table}</div>`;
-  const latencyHead = ["p50 (ms)", "p90 (ms)", "p99 (ms)"];
-  const stages = stageRows(run).map((it) => [
-    it.seconds,
-    it.target ?? "-",
-    it.rate,
-    it.failed,
-    ...[it.p50, it.p90, it.p99].map((ms) => ms ?? "-"),
+const LATENCY_HEAD = ["p50 (ms)", "p90 (ms)", "p99 (ms)"];
+
+function timesTable(run: Measurements): string {
+  const rows = timeRows(run).map(({ time, p50, p90, p99, max }) => [time, p50, p90, p99, max]);
+  return htmlTable(["time", ...LATENCY_HEAD, "max (ms)"], rows);
+}
+
+function nodeStagesTable(run: Measurements, { nodes }: Resources): string {
+  const rows = usageRows(run, nodes).flatMap(({ name, stageMs }) =>
+    stageMs === undefined ? [] : [[name, ...NODE_STAGES.map((it) => stageMs[it] ?? "-")]],
+  );
+  return htmlTable(["node", ...NODE_STAGES], rows);
+}
+
+function stagesTable(run: Measurements): string {
+  const rows = stageRows(run).map(({ seconds, target, rate, failed, p50, p90, p99 }) => [
+    seconds,
+    target ?? "-",
+    rate,
+    failed,
+    ...[p50, p90, p99].map((ms) => ms ?? "-"),
   ]);
-  const actions = actionRows(run).map(({ action, count, failed, p50, p90, p99, max }) => [
-    ...[action, count, failed],
-    ...[p50, p90, p99, max].map((it) => it ?? "-"),
+  return htmlTable(["seconds", "target per second", "successes per second", "failed", ...LATENCY_HEAD], rows);
+}
+
+function actionsTable(run: Measurements): string {
+  const rows = actionRows(run).map(({ action, count, failed, p50, p90, p99, max }) => [
+    action,
+    count,
+    failed,
+    ...[p50, p90, p99, max].map((ms) => ms ?? "-"),
   ]);
+  return htmlTable(["action", "count", "failed", ...LATENCY_HEAD, "max (ms)"], rows);
+}
+
+function failuresTable(run: Measurements): string {
   const failures = [...run.failures].flatMap(([action, codes]) =>
     [...codes].map(([code, count]) => [action, code, count, meaningOf(code) ?? ""]),
   );
@@ -164,10 +181,17 @@ export function htmlReport(
   if (unsent !== undefined) {
     failures.push(["any", NOT_SENT, unsent, "Still waiting shortly after the run ended"]);
   }
-  const times = timeRows(run).map(({ time, p50, p90, p99, max }) => [time, p50, p90, p99, max]);
-  const nodeStages = usageRows(run, resources.nodes).flatMap(({ name, stageMs }) =>
-    stageMs === undefined ? [] : [[name, ...NODE_STAGES.map((it) => stageMs[it] ?? "-")]],
-  );
+  return htmlTable(["action", "result", "count", "meaning"], failures);
+}
+
+export function htmlReport(
+  run: Measurements,
+  { about, resources, limitedBy, missed, warnings }: ReportContext,
+): string {
+  const notice = (style: string) => (text: string) => `<p class="${style}">${escapeHtml(text)}</p>`;
+  const section = (title: string, table: string, style = "") =>
+    table === "" ? "" : `<h2>${title}</h2><div class="${style}">${table}</div>`;
+
   const parts = [
     notice("limit")(`${limitedBy.summary} ${limitedBy.advice}`),
     missed.length === 0 ? notice("met")("All targets were met.") : "",
@@ -175,17 +199,14 @@ export function htmlReport(
     ...warnings.map(notice("warning")),
     summaryOf(run),
     "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected and unsent requests have no latency.</p>",
-    htmlTable(["time", ...latencyHead, "max (ms)"], times),
+    timesTable(run),
     ...curvesOf(run),
     ...plotsOf(run),
     section("Resources", resourcesOf(run, resources)),
-    section("Mean time of a transaction in each node (ms)", htmlTable(["node", ...NODE_STAGES], nodeStages)),
-    section(
-      "Stages",
-      htmlTable(["seconds", "target per second", "successes per second", "failed", ...latencyHead], stages),
-    ),
-    section("Actions", htmlTable(["action", "count", "failed", ...latencyHead, "max (ms)"], actions)),
-    section("Failures", htmlTable(["action", "result", "count", "meaning"], failures), "text"),
+    section("Mean time of a transaction in each node (ms)", nodeStagesTable(run, resources)),
+    section("Stages", stagesTable(run)),
+    section("Actions", actionsTable(run)),
+    section("Failures", failuresTable(run), "text"),
     section("Test", htmlTable(["setting", "value"], about), "text"),
   ];
   return htmlPage("Touchmark load test", parts, STYLE);

@@ -80,15 +80,18 @@ export async function sendOnSchedule(
   const startedAt = performance.now();
   const ms = durationOf(stages);
   const until = startedAt + ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
+
   const inFlight = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   let onSlotFree: () => void = () => undefined;
   let delayed = 0;
   let unsent = 0;
   let blockedUntil = 0;
+
   for (let seq = share.index; errors.length === 0; seq += share.count) {
     const due = dueTimeOf(stages, seq);
     if (due === undefined) break;
+
     const waitMs = startedAt + due - performance.now();
     // A generator that is late must still read its responses.
     await (waitMs > 0 ? systemTimer.sleep(waitMs, stopped) : setImmediate());
@@ -99,6 +102,7 @@ export async function sendOnSchedule(
       blockedUntil = performance.now();
     }
     if (stopped.aborted) break;
+
     const isDelayed = startedAt + due < blockedUntil;
     if (performance.now() >= until) {
       unsent = Math.ceil((requestCountOf(stages) - seq) / share.count);
@@ -106,6 +110,7 @@ export async function sendOnSchedule(
       break;
     }
     if (isDelayed) delayed++;
+
     // Timers can fire a fraction of a millisecond early.
     const sent = send(seq, Math.min(startedAt + due, performance.now()))
       .catch((error: unknown) => errors.push(error))
@@ -115,6 +120,7 @@ export async function sendOnSchedule(
       });
     inFlight.add(sent);
   }
+
   await Promise.all(inFlight);
   if (errors.length > 0) throw errors[0];
   return { delayed, unsent };
@@ -156,6 +162,7 @@ export async function runLoad(
   const cpuBefore = process.cpuUsage();
   const { concurrency, stepMs, onError, share = WHOLE } = plan;
   const limit = stepMs === undefined ? undefined : new ConcurrencyLimit(concurrency, stepMs, share.count);
+
   const measure = async (seq: number, dueAt: number): Promise<number> => {
     const { action, isRead, result } = request(seq);
     const sentAt = performance.now() - startedAt;
@@ -172,8 +179,11 @@ export async function runLoad(
       onError(error);
       return 0;
     });
+
   const isOpenLoop = plan.stages.every((it) => it.rates !== undefined);
-  const counts = await (isOpenLoop ? sendOnSchedule : sendInClosedLoop)(plan, send, stopped, limit);
+  const sendAll = isOpenLoop ? sendOnSchedule : sendInClosedLoop;
+  const counts = await sendAll(plan, send, stopped, limit);
+
   const { user, system } = process.cpuUsage(cpuBefore);
   const ms = performance.now() - startedAt;
   const cpuPercent = Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * ms));

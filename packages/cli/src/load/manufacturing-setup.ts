@@ -150,10 +150,20 @@ export class ManufacturingSetup {
     const free = Amount.of(0);
     const registration = op("design.register", {
       ...content,
-      ...{ mediaType: "model/stl", metaDigest: randomDigest(), processDigest: undefined, requiredSteps: [] },
-      ...{ policy: "open", termsCode: "CC0-1.0", termsDigest: randomDigest() },
-      ...{ parents: [], remix: "none", remixBps: 0, remixFloor: free },
-      ...{ currency: this.options.currency, price: free, characteristics: CHARACTERISTICS },
+      mediaType: "model/stl",
+      metaDigest: randomDigest(),
+      processDigest: undefined,
+      requiredSteps: [],
+      policy: "open",
+      termsCode: "CC0-1.0",
+      termsDigest: randomDigest(),
+      parents: [],
+      remix: "none",
+      remixBps: 0,
+      remixFloor: free,
+      currency: this.options.currency,
+      price: free,
+      characteristics: CHARACTERISTICS,
       authors: [{ payee: designer.id, bps: 10_000 }],
     });
     // The operation creates the design first, and then its version.
@@ -192,8 +202,15 @@ export class ManufacturingSetup {
     const key = secretKeyFromSeed("ed25519", randomDigest());
     const signer = nativeSigner(key);
     const registration = op("machine.register", {
-      ...{ type, model: "Load test", serial: randomName(), site: "", region: "", tags: [] },
-      ...{ key: signer.publicKey, proof: this.proofs.machineKey(signer, owner.id), parent: undefined },
+      type,
+      model: "Load test",
+      serial: randomName(),
+      site: "",
+      region: "",
+      tags: [],
+      key: signer.publicKey,
+      proof: this.proofs.machineKey(signer, owner.id),
+      parent: undefined,
     });
     const id = createdId("mach", await this.send(owner, registration));
     this.retirements.push({ by: owner, operation: op("machine.retire", { machine: id }) });

@@ -131,27 +131,32 @@ export class Measurements {
     increment(this.results, code);
     increment(this.counts, action);
     if (code !== "ok") {
-      increment(
-        this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
-        code,
-      );
+      const failures =
+        this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>());
+      increment(failures, code);
     } else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.ms) {
       increment(this.steadySuccesses, action);
     }
+
     const ms = latencyOf(sample);
     if (ms !== undefined) {
-      (this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits))).add(ms);
+      const latencies =
+        this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits));
+      latencies.add(ms);
     }
+
     for (const period of [this.total, this.recent]) {
       period.count(sample);
       period.time(sample);
     }
+
     // A period has the latency and the failures of the requests that were due in it, because a timeout can end
     // long after the run. It has the throughput of the requests that ended in it.
     const countedAt = code === "ok" ? endedAt : dueAt;
     this.intervalAt(dueAt).time(sample);
     this.intervalAt(countedAt).count(sample);
     if (countedAt <= this.ms) this.periods.find((it) => countedAt < it.to)?.count(sample);
+
     const stage = this.periods.find((it) => dueAt < it.to);
     if (stage === undefined) return;
     stage.time(sample);

@@ -106,15 +106,34 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
   const { version, currency, arbiter, arbiterFee } = plan;
   const dueAt = fromNow(HOUR);
   return op("order.place", {
-    ...{ maker: fabricator.owner.id, kit: undefined, unitPrice: UNIT_PRICE, acceptBy: dueAt, dueAt },
+    maker: fabricator.owner.id,
+    kit: undefined,
+    unitPrice: UNIT_PRICE,
+    acceptBy: dueAt,
+    dueAt,
     agreement: {
-      ...{ version, currency, quantity: plan.order.units, configDigest: undefined },
-      ...{ inspector: instrument.owner.id, inspectionFee: NOTHING, carrier: carrier.id },
-      ...{ lateMax: HOUR, lateBpsPerDay: 0, lateCapBps: 0, window: REVIEW_WINDOW },
-      ...{ requiresSeal: false, requiresInspection: false },
-      ...{ lotStandards: [], unitStandards: [], activation: "maker" },
-      ...{ bond: arbiterFee, arbiter, arbiterFee },
-      ...{ termsDigest: randomDigest(), jurisdiction: "", market: "" },
+      version,
+      currency,
+      quantity: plan.order.units,
+      configDigest: undefined,
+      inspector: instrument.owner.id,
+      inspectionFee: NOTHING,
+      carrier: carrier.id,
+      lateMax: HOUR,
+      lateBpsPerDay: 0,
+      lateCapBps: 0,
+      window: REVIEW_WINDOW,
+      requiresSeal: false,
+      requiresInspection: false,
+      lotStandards: [],
+      unitStandards: [],
+      activation: "maker",
+      bond: arbiterFee,
+      arbiter,
+      arbiterFee,
+      termsDigest: randomDigest(),
+      jurisdiction: "",
+      market: "",
     },
   });
 }
@@ -122,14 +141,20 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
 function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, key, owner }: Machine) {
   const { units: quantity, telemetry } = plan.order;
   const machineKey = { name: `a machine of ${owner.name}`, key };
+
   const opened: SignedTransaction = yield step("job.open", owner, () => [
     op("job.open", {
-      ...{ purpose: { kind: "order", order }, machine, lots: [], quantity },
-      ...{ settingsDigest: plan.contentDigest, dueBy: fromNow(HOUR) },
+      purpose: { kind: "order", order },
+      machine,
+      lots: [],
+      quantity,
+      settingsDigest: plan.contentDigest,
+      dueBy: fromNow(HOUR),
     }),
   ]);
   const job = createdId("job", opened);
   yield step("job.start", machineKey, () => [op("job.start", { job, content: plan.contentDigest })]);
+
   for (let report = 1; report <= telemetry; report++) {
     yield step("telemetry", machineKey, () => {
       const digests = { paramsDigest: randomDigest(), telemetryRoot: randomDigest() };
@@ -137,6 +162,7 @@ function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, 
       return [op("job.step", { job, step: `step-${report}`, ...digests, from: at, to: at })];
     });
   }
+
   const units = Array.from({ length: quantity }, () => ({
     serial: randomName(),
     fingerprints: [],
@@ -172,14 +198,18 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
 function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Steps {
   const { buyer, carrier, fabricator, instrument } = parties;
   const maker = fabricator.owner;
-  const order = createdId("ordr", yield step("order.place", buyer, () => [placement(plan, parties)]));
+
+  const placed: SignedTransaction = yield step("order.place", buyer, () => [placement(plan, parties)]);
+  const order = createdId("ordr", placed);
   yield step("order.accept", maker, () => [op("order.accept", { order, licence: undefined })]);
+
   const { job, units } = yield* production(plan, order, fabricator);
   const values = CHARACTERISTICS.map(({ code, nominal }) => ({ code, value: nominal }));
   const inspection = { instrument: instrument.id, values, standard: undefined };
   yield step("job.inspect", instrument.owner, () =>
     units.map((unit) => op("job.inspect", { unit, ...inspection, digest: randomDigest() })),
   );
+
   yield* sealing(plan, units, parties);
   yield step("order.ship", maker, () => [op("order.ship", { order })]);
   const custody = { what: "custody", price: undefined } as const;
@@ -189,7 +219,9 @@ function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Steps {
     units.map((unit) => op("unit.offer", { unit, ...custody, to: buyer.id, until: fromNow(HOUR) })),
   );
   yield step("custody", buyer, acceptAll);
+
   yield step("order.confirm", buyer, () => [op("order.confirm", { order })]);
+
   for (let read = 0; read < plan.order.passportReads; read++) {
     const unit = itemAt(units, read);
     const keys = [

@@ -162,9 +162,13 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   await requireCurrency(session, currency);
   const load = (part: Part) => partiesOf(session, keys[part], PART_ROLES[part]);
   const parties = {
-    ...{ buyer: await load("buyer"), maker: await load("maker"), inspector: await load("inspector") },
-    ...{ carrier: await load("carrier"), "seal-issuer": await load("seal-issuer") },
-    ...{ designer: await load("designer"), "standards-body": await load("standards-body") },
+    buyer: await load("buyer"),
+    maker: await load("maker"),
+    inspector: await load("inspector"),
+    carrier: await load("carrier"),
+    "seal-issuer": await load("seal-issuer"),
+    designer: await load("designer"),
+    "standards-body": await load("standards-body"),
     auditor: await load("auditor"),
   };
   const arbiter = await arbiterOf(session, settings.arbiter);

@@ -130,43 +130,40 @@ export interface RunIdentity {
   readonly seed: number | undefined;
 }
 
-export function printReport(
-  { out, isJson, isCsv }: Session,
-  run: Measurements,
-  { resources, limitedBy, missed, warnings }: Findings,
-  identity: RunIdentity,
-): void {
-  const results = [...run.results].sort(([, a], [, b]) => b - a);
+function resultsByCount(run: Measurements) {
+  return [...run.results].sort(([, a], [, b]) => b - a);
+}
+
+function jsonReport(run: Measurements, { resources, limitedBy, missed, warnings }: Findings) {
+  const latencies = Object.fromEntries(
+    [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
+  );
+  return {
+    ...totalsOf(run),
+    results: Object.fromEntries(resultsByCount(run)),
+    limitedBy,
+    missed,
+    warnings,
+    queueTime: summarise(run.total.queueTimes),
+    networkTime: summarise(run.total.networkTimes),
+    nodes: usageRows(run, resources.nodes),
+    generators: usageRows(run, resources.generators),
+    stages: stageRows(run),
+    latencies,
+  };
+}
+
+function printTables({ out, isCsv }: Session, run: Measurements, { resources, limitedBy }: Findings): void {
   const stages = stageRows(run);
   const nodes = usageRows(run, resources.nodes);
   const generators = usageRows(run, resources.generators);
-  if (isJson) {
-    const latencies = Object.fromEntries(
-      [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
-    );
-    out.record({
-      ...identity,
-      ...totalsOf(run),
-      results: Object.fromEntries(results),
-      limitedBy,
-      missed,
-      warnings,
-      queueTime: summarise(run.total.queueTimes),
-      networkTime: summarise(run.total.networkTimes),
-      nodes,
-      generators,
-      stages,
-      latencies,
-    });
-    return;
-  }
-  out.record({ ...identity, ...totalsOf(run) });
   const list = (table: string, columns: readonly string[], rows: readonly Row[]) => {
     if (rows.length === 0 && !isCsv) return;
     out.note("");
     const all = rows.map((it) => ({ ...it, limitedBy: limitedBy.summary }));
     out.list(columns, all, "", { table, csvColumns: ["limitedBy"] });
   };
+
   list(
     "stages",
     ["seconds", "target", "rate", "failed", "p50", "p90", "p99", "queueP99", "networkP99"],
@@ -184,11 +181,33 @@ export function printReport(
     ["node", ...NODE_STAGES],
     nodes.flatMap((it) => (it.stageMs ? [{ node: it.name, ...it.stageMs }] : [])),
   );
+
   out.note("Times are in milliseconds, and CPU use is in percent of one core.", "");
-  out.note(...results.map(([code, count]) => `${code}: ${count}  ${meaningOf(code) ?? ""}`.trimEnd()));
+}
+
+export function printReport(
+  session: Session,
+  run: Measurements,
+  findings: Findings,
+  identity: RunIdentity,
+): void {
+  const { out, isJson } = session;
+  if (isJson) {
+    out.record({ ...identity, ...jsonReport(run, findings) });
+    return;
+  }
+
+  out.record({ ...identity, ...totalsOf(run) });
+  printTables(session, run, findings);
+
+  out.note(
+    ...resultsByCount(run).map(([code, count]) => `${code}: ${count}  ${meaningOf(code) ?? ""}`.trimEnd()),
+  );
   for (const kind of ["transactions", "reads"] as const) {
     if (run.total[kind].count > 0) out.note(`Latency of ${kind}:`, ...run.total[kind].render());
   }
+
+  const { limitedBy, missed, warnings } = findings;
   out.unproven();
   out.note(...warnings.map((it) => `Warning: ${it}`), ...missed.map((it) => `MISSED: ${it}`));
   out.note("", limitedBy.summary, limitedBy.advice);

@@ -40,6 +40,16 @@ interface Interval extends Window {
   readonly after: MetricValues;
 }
 
+/** The mean time of a transaction in each stage, from the increase of the counters. Undefined without transactions. */
+function meanStageMs(increase: (name: string) => number): Usage["stageMs"] {
+  const stages = NODE_STAGES.flatMap((stage) => {
+    const count = increase(`stage_seconds_count{stage="${stage}"}`);
+    const seconds = increase(`stage_seconds_sum{stage="${stage}"}`);
+    return count > 0 ? [[stage, Number(((MS_PER_SECOND * seconds) / count).toFixed(1))] as const] : [];
+  });
+  return stages.length === 0 ? undefined : Object.fromEntries(stages);
+}
+
 /** The readings of one process or host. */
 export class History {
   readonly name: string;
@@ -78,22 +88,19 @@ export class History {
     const ms = sum(overlapOf);
     const latest = parts.at(-1)?.after;
     if (latest === undefined || ms < (to - from) / 2) return undefined;
+
+    // An interval counts in proportion to its overlap with the window.
     const increase = (name: string) =>
-      sum(
-        (it) =>
-          (Math.max(0, (it.after.get(name) ?? 0) - (it.before.get(name) ?? 0)) * overlapOf(it)) /
-          (it.to - it.from),
-      );
+      sum((part) => {
+        const difference = Math.max(0, (part.after.get(name) ?? 0) - (part.before.get(name) ?? 0));
+        return (difference * overlapOf(part)) / (part.to - part.from);
+      });
     const percent = (name: string) => Math.round((100 * MS_PER_SECOND * increase(name)) / ms);
+
     const [busiest = ""] = [...latest.keys()]
       .filter((it) => THREAD.test(it))
       .sort((a, b) => increase(b) - increase(a));
-    const stages = NODE_STAGES.flatMap((stage) => {
-      const of = (part: string) => increase(`stage_seconds_${part}{stage="${stage}"}`);
-      return of("count") > 0
-        ? [[stage, Number(((MS_PER_SECOND * of("sum")) / of("count")).toFixed(1))] as const]
-        : [];
-    });
+
     return {
       name: this.name,
       cpuPercent: percent(CPU),
@@ -102,7 +109,7 @@ export class History {
       busyPercent: Math.min(100, percent(busiest)),
       memoryMb: Math.round(Math.max(...parts.map((it) => it.after.get(MEMORY) ?? 0)) / BYTES_PER_MB),
       throttledPercent: Math.min(100, percent('api_throttled_seconds_total{kind="client_time"}')),
-      stageMs: stages.length === 0 ? undefined : Object.fromEntries(stages),
+      stageMs: meanStageMs(increase),
     };
   }
 }

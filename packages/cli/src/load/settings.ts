@@ -124,24 +124,26 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
     seals: section.choice("seals", ["p256", "ed25519", "none"]) ?? DEFAULT_ORDER.seals,
     passportReads: section.integer("passport-reads", 0, STEPS_MAX) ?? DEFAULT_ORDER.passportReads,
   };
+
   const part = (name: Part) =>
     keyNamesOf(keys, name) ??
     keys.missing(name, `Add "${name}: KEY" under keys. \`touchmark key list\` shows your keys.`);
   const arbiter =
     file.text("arbiter") ?? file.missing("arbiter", 'Add "arbiter: NAME", with a key name or an account id.');
   const needsIssuer = keys.has("seal-issuer") || order.seals !== "none";
+
   return {
     kind: "manufacturing",
     currency,
     keys: {
-      ...{
-        buyer: part("buyer"),
-        maker: part("maker"),
-        inspector: part("inspector"),
-        carrier: part("carrier"),
-      },
+      buyer: part("buyer"),
+      maker: part("maker"),
+      inspector: part("inspector"),
+      carrier: part("carrier"),
       "seal-issuer": needsIssuer ? part("seal-issuer") : { names: [], source: keys.sourceOf("seal-issuer") },
-      ...{ designer: part("designer"), "standards-body": part("standards-body"), auditor: part("auditor") },
+      designer: part("designer"),
+      "standards-body": part("standards-body"),
+      auditor: part("auditor"),
     },
     arbiter: { names: [arbiter], source: file.sourceOf("arbiter") },
     order,
@@ -195,17 +197,23 @@ function customSettings(path: string, flags: LoadFlags): CustomSettings {
   throw usageError(`--${misplaced} applies only to built-in workloads`, `Edit ${path} instead.`);
 }
 
+function readWorkloadKind(file: ConfigSection) {
+  return (
+    file.choice("workload", ["manufacturing", "payments", "series"]) ??
+    file.missing(
+      "workload",
+      'Add the line "workload: manufacturing", "workload: payments", "workload: series" or "workload: FILE.ts".',
+    )
+  );
+}
+
 function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | undefined): Settings["workload"] {
   const code = [name, file.path("workload")].find((it) => it !== undefined && isWorkloadCode(it));
   if (code !== undefined) return customSettings(code, flags);
+
   const hasFile = name !== undefined;
-  const kind = hasFile
-    ? (file.choice("workload", ["manufacturing", "payments", "series"]) ??
-      file.missing(
-        "workload",
-        'Add the line "workload: manufacturing", "workload: payments", "workload: series" or "workload: FILE.ts".',
-      ))
-    : "payments";
+  const kind = hasFile ? readWorkloadKind(file) : "payments";
+
   const written = file.parsed("currency", "a currency code in capitals, such as EUR", (it) =>
     it === it.toUpperCase() ? it : undefined,
   );
@@ -217,15 +225,16 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | unde
   }
   const currency =
     flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');
+
   if (kind === "payments") return readPayments(file, currency, flags);
   const misplaced = (["as", "mix", "ops"] as const).find((it) => flags[it] !== undefined);
-  if (misplaced === undefined) {
-    return kind === "series" ? readSeries(file, currency) : readManufacturing(file, currency);
+  if (misplaced !== undefined) {
+    throw usageError(
+      `--${misplaced} applies only to the payments workload`,
+      "Edit keys and order in the file.",
+    );
   }
-  throw usageError(
-    `--${misplaced} applies only to the payments workload`,
-    "Edit keys and order in the file.",
-  );
+  return kind === "series" ? readSeries(file, currency) : readManufacturing(file, currency);
 }
 
 function readStages(file: ConfigSection): readonly Stage[] {
@@ -307,8 +316,10 @@ export function readSettings(
     const flag = flags[name];
     return flag === undefined ? written : parseInteger(`--${name}`, flag, 1, max);
   };
+
   const workload = readWorkload(file, flags, source?.name);
   const stages = stagesOf(readStages(file), flags);
+
   const perNode = stages.some((it) => it.rates === undefined) ? CONCURRENCY : CONCURRENCY_AT_RATE;
   const fixed = integer("concurrency", CONCURRENCY_MAX);
   const concurrency = fixed ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
@@ -317,9 +328,11 @@ export function readSettings(
       ? (ORDER_TIME_SHARE * durationOf(stages)) / stepCountOf(workload)
       : undefined;
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
+
   const targets = readTargets(file.section("targets"), flags);
   const seed = integer("seed", SEED_MAX) ?? randomInt(1, SEED_MAX);
   const metrics = file.texts("metrics");
+
   file.rejectUnknownKeys();
   checkStages(stages);
   return {

@@ -81,13 +81,16 @@ interface Flow {
 export function flows(start: (random: Prng) => Flow["steps"]): Workload {
   const ready: Flow[] = [];
   let abandoned = 0;
+
   const advance = (flow: Flow): Request | undefined => {
-    if (flow.sent++ > FLOW_STEPS_MAX) throw new Error(`a flow must end within ${FLOW_STEPS_MAX} steps`);
+    if (flow.sent > FLOW_STEPS_MAX) throw new Error(`a flow must end within ${FLOW_STEPS_MAX} steps`);
+    flow.sent++;
     const next = flow.steps.next();
     if (next.done === true) return undefined;
     if (!(next.value?.result instanceof Promise)) {
       throw new TypeError("a flow must be a function* that yields the results of step()");
     }
+
     const end = (isOk: boolean) => {
       if (isOk) ready.push(flow);
       else if (flow.sent > 1) abandoned++;
@@ -98,6 +101,7 @@ export function flows(start: (random: Prng) => Flow["steps"]): Workload {
     );
     return next.value;
   };
+
   const resume = (): Request | undefined => {
     for (let flow = ready.shift(); flow !== undefined; flow = ready.shift()) {
       const resumed = advance(flow);
@@ -105,11 +109,13 @@ export function flows(start: (random: Prng) => Flow["steps"]): Workload {
     }
     return undefined;
   };
+
   const request = (_: number, random: Prng): Request => {
     const next = resume() ?? advance({ steps: start(random), sent: 0 });
     if (next === undefined) throw new TypeError("a flow must yield at least one step");
     return next;
   };
+
   return {
     request,
     async preflight(random) {

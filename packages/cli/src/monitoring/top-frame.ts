@@ -114,26 +114,25 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
   const { status, time, networkHeight, consensus, mempool, ledger, validators } = overview;
   const age = status.horizon === undefined ? "" : `, ${duration(time - status.horizon)} ago`;
   const behind = (networkHeight ?? 0) - status.finalHeight;
+  const lag = behind > 0 ? `, ${count(behind)} behind` : "";
   const leader = consensus && validators.find((it) => equalBytes(it.key, consensus.leader));
   const view = consensus
     ? `, view ${consensus.view}, leader ${leader?.name ?? keyText(consensus.leader)}`
     : "";
   const scheduled = ledger.scheduled === undefined ? "" : `, ${scheduleToText(ledger.scheduled)}`;
   const role = status.isValidator ? "validator" : "follower";
+  const peers = `${status.peers} peer${status.peers === 1 ? "" : "s"}`;
+
   return [
-    field("Height", [count(status.finalHeight), "bold"], age, [
-      behind > 0 ? `, ${count(behind)} behind` : "",
-      "yellow",
-    ]),
+    field("Height", [count(status.finalHeight), "bold"], age, [lag, "yellow"]),
     ...activityLines(overview, columns),
     field("Consensus", `epoch ${status.epoch}${view}`),
     ...viewChangeLines(overview),
     field("Mempool", `${count(mempool)} transaction${mempool === 1 ? "" : "s"}`),
-    field(
-      "Node",
-      `${role}, ${status.peers} peer${status.peers === 1 ? "" : "s"}, release ${status.version}, ledger version ${ledger.active}`,
-      [scheduled, "yellow"],
-    ),
+    field("Node", `${role}, ${peers}, release ${status.version}, ledger version ${ledger.active}`, [
+      scheduled,
+      "yellow",
+    ]),
   ];
 }
 
@@ -232,26 +231,35 @@ function render(line: Line, { columns, rows, paint }: Canvas): string {
   return texts.join("").trimEnd();
 }
 
-export function frameOf(state: TopState, canvas: Canvas): readonly string[] {
-  const { reading, failure, checks } = state;
-  const { columns, rows = Number.POSITIVE_INFINITY } = canvas;
+/** The lines above the rows of the validator table. */
+function headOf({ reading, failure, checks }: TopState, columns: number): readonly Line[] {
   const disk = checks?.find((it) => it.check === "disk");
-  const head: readonly Line[] = [
-    reading
-      ? [
-          [reading.overview.status.chainId, "bold"],
-          [`  as reported by ${reading.source}`, "dim"],
-        ]
-      : [],
-    [[failure ?? "", "red"]],
-    ...(reading ? chainLines(reading.overview, columns) : []),
-    ...(disk ? [field("Disk", disk.message)] : []),
+  const failureLine: Line = [[failure ?? "", "red"]];
+  const diskLines = disk ? [field("Disk", disk.message)] : [];
+  if (!reading) return [[], failureLine, ...diskLines, [], []];
+
+  const titles = COLUMNS.map(([title, width]) => title.padEnd(width)).join("");
+  return [
+    [
+      [reading.overview.status.chainId, "bold"],
+      [`  as reported by ${reading.source}`, "dim"],
+    ],
+    failureLine,
+    ...chainLines(reading.overview, columns),
+    ...diskLines,
     [],
-    reading ? [[`${COLUMNS.map(([title, width]) => title.padEnd(width)).join("")}OPERATOR`, "bold"]] : [],
+    [[`${titles}OPERATOR`, "bold"]],
   ];
+}
+
+export function frameOf(state: TopState, canvas: Canvas): readonly string[] {
+  const { reading } = state;
+  const { columns, rows = Number.POSITIVE_INFINITY } = canvas;
+  const head = headOf(state, columns);
   const table = reading?.overview.validators.map((it) => validatorLine(it, reading.overview)) ?? [];
   const warnings = warningLines(state);
   const tail: readonly Line[] = [[], footerOf(state, warnings.length > 0, canvas.rows !== undefined)];
+
   const free = rows - head.length - tail.length - Math.sign(warnings.length);
   // Warnings get at least half of the rows that remain.
   const shown = limited(warnings, Math.max(1, Math.floor(free / 2), free - table.length));
@@ -259,5 +267,6 @@ export function frameOf(state: TopState, canvas: Canvas): readonly string[] {
     ...limited(table, Math.max(1, free - shown.length)),
     ...(shown.length > 0 ? [[], ...shown] : []),
   ];
+
   return [...head, ...body, ...tail].slice(0, rows).map((it) => render(it, canvas));
 }

@@ -49,12 +49,13 @@ export function sourceOf(session: Session): Source {
     AbortSignal.any([signal, AbortSignal.timeout(Math.min(READ_TIMEOUT_MS, session.timeoutMs))]);
   const home = localHomeOf(session);
   if (home !== undefined) return { home, read: (signal) => readLocal(home, limited(signal)) };
+
   // On the main chain, signing in would ask for a passphrase and show nothing more.
-  const apis = session.apis.map((api, at) =>
-    session.channel !== undefined || (at === 0 && session.readAccess.hasApiKey)
-      ? api
-      : new Api({ url: api.url, fetch: nodeFetch }),
-  );
+  const apis = session.apis.map((api, at) => {
+    const needsCredentials = session.channel !== undefined || (at === 0 && session.readAccess.hasApiKey);
+    return needsCredentials ? api : new Api({ url: api.url, fetch: nodeFetch });
+  });
+
   let first = 0;
   return {
     home,

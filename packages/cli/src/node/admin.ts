@@ -74,6 +74,7 @@ const statusCommand = command("node admin status", {
   const { ok: _, ...status } = await callAdmin(session, { kind: "status" }, "Check the node's log.");
   const { out } = session;
   if (session.isJson) return out.record(status);
+
   const { paused, halted, stateSync, finalHeight, peers, disks = [] } = status;
   const { stalled, blockAgeSeconds, quorumMargin, notVoting, reloadFailure } = status;
   out.record({
@@ -89,13 +90,14 @@ const statusCommand = command("node admin status", {
     notVoting: (Array.isArray(notVoting) && notVoting.join("; ")) || undefined,
     reloadFailure,
   });
-  const rows = rowsOf({ items: disks }).map((it) => ({
-    volume: it["name"],
-    path: it["path"],
-    size: formatSize(Number(it["sizeBytes"])),
-    free: formatSize(Number(it["freeBytes"])),
-    freeInodes: it["freeInodes"],
-    daysUntilFull: it["daysUntilFull"] ?? "unknown",
+
+  const rows = rowsOf({ items: disks }).map((disk) => ({
+    volume: disk["name"],
+    path: disk["path"],
+    size: formatSize(Number(disk["sizeBytes"])),
+    free: formatSize(Number(disk["freeBytes"])),
+    freeInodes: disk["freeInodes"],
+    daysUntilFull: disk["daysUntilFull"] ?? "unknown",
   }));
   out.note("");
   out.list(["volume", "path", "size", "free", "freeInodes", "daysUntilFull"], rows, "No disks.");

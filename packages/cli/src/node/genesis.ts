@@ -265,6 +265,7 @@ const showCommand = command("node genesis show [file]", {
   const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
   const { chainId, ledgerVersion, domains } = draft;
   const gaps = channel || isRejection(chainId) ? undefined : foundingGaps(draft.inspect().tradeGaps);
+
   if (session.isJson) {
     const error = isRejection(chainId) ? chainId.code : undefined;
     session.out.record({
@@ -279,6 +280,7 @@ const showCommand = command("node genesis show [file]", {
     });
     return;
   }
+
   session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
   session.out.note(
     `The chain starts at ledger version ${ledgerVersion}.`,

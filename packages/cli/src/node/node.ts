@@ -83,6 +83,7 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
     });
     child.stdout.setEncoding("utf8").on("data", (text: string) => io.out(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => io.err(text));
+
     if (args[0] === "start" || args[0] === "signer") {
       const started = new Promise((onStarted) => {
         child.stdout.once("data", onStarted);
@@ -90,8 +91,10 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
       });
       io.onHangUp?.(() => void started.then(() => child.kill("SIGHUP")));
     }
+
     const stop = () => void child.kill(stopSignal(io));
     io.interrupted.addEventListener("abort", stop);
+
     child.once("error", (error) => {
       const message = `cannot run the node binary: ${error.message}`;
       fail(

@@ -22,10 +22,12 @@ export async function callAdmin(
     const message = `The node in ${home} did not respond.`;
     throw new CliError("NODE_STOPPED", EXIT.unreachable, message, "Check the node's log.");
   }
+
   const { result, error } = objectOf(response);
   const { ok, message } = objectOf(result);
   if (ok === true) return objectOf(result);
   if (ok === false) throw new CliError("ADMIN_COMMAND_FAILED", EXIT.refused, textOf(message), failureAdvice);
+
   const { code, detail } = objectOf(error);
   const advice = "Run `touchmark node admin --help` for the accepted values.";
   throw new CliError(textOf(code), EXIT.usage, `The node rejected the request: ${textOf(detail)}`, advice);

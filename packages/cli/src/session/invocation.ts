@@ -100,6 +100,7 @@ export class Invocation {
     this.spoolDirectory = session.isDryRun
       ? join(tmpdir(), `touchmark-${randomUUID()}`)
       : join(home, "spool");
+
     this.client = new TaskClient({
       ...options,
       apis,
@@ -113,11 +114,17 @@ export class Invocation {
       chips: () => loadChips(session, flags),
       clientOn: async (id) => {
         const name = id && savedChannelName(session, id);
-        return id !== undefined && name === undefined ? undefined : (await this.on(session.on(name))).client;
+        const isUnknownChannel = id !== undefined && name === undefined;
+        if (isUnknownChannel) return undefined;
+        const invocation = await this.on(session.on(name));
+        return invocation.client;
       },
       store: {
         open: (name) => Journal.run(journalHome, name),
-        remove: (name, expected) => Promise.resolve(void this.finished.set(name, expected)),
+        remove: (name, expected) => {
+          this.finished.set(name, expected);
+          return Promise.resolve();
+        },
       },
       spool: directorySpool(this.spoolDirectory),
       readModel: readModelInNode,

@@ -90,12 +90,14 @@ export async function choosePrevious(
   const hasPipe = [options.trust, options.apiKeyFile].some((it) => it !== undefined && !canReadAgain(it));
   const staysNewest = io.env[UPGRADED_VARIABLE] !== undefined || NEWEST_COMMANDS.test(words.join(" "));
   if (previous === undefined || staysNewest || hasPipe) return { ...io, args };
+
   let restart: Restart = { args, env: {} };
   try {
     // A channel's node needs a sign-in, which must not prompt here.
     const silent = { ...io, err: () => undefined, promptHidden: () => Promise.resolve(undefined) };
     const session = new Session(silent, { ...options, ...signInFlagOf(args), timeout: PROBE_TIMEOUT });
     session.leaveRoot();
+
     restart = restartOf(session, args) ?? restart;
     const canSwitch = !restart.args.some(namesDescriptor);
     if (canSwitch && (await isBefore(ownVersion, session))) switchTo(io, previous, restart);
@@ -130,6 +132,15 @@ async function otherVersionOf(
   }
 }
 
+/** The log message when the chain's version is no longer this program's. */
+function versionChangeMessage(version: number, isInstalled: boolean, canSwitch: boolean): string {
+  const change = `The chain now runs ledger version ${version}, and this program version ${LEDGER_VERSION}.`;
+  const direction = version > LEDGER_VERSION ? "next" : "previous";
+  if (canSwitch) return `${change} Switching to the ${direction} release.`;
+  if (isInstalled) return `${change} Restart this command.`;
+  return `${change} Install its release, and restart this command.`;
+}
+
 /**
  * Runs a command that lasts until it is interrupted. `serve` must end cleanly when its signal aborts. That also
  * happens when a chain activates the next version, whose program then runs the same command. If the node was
@@ -145,6 +156,7 @@ export async function runService(
   // A program that another one has started never goes back, so switches cannot loop. Nor does a relayer.
   const mayGoBack = next === undefined && io.env[UPGRADED_VARIABLE] === undefined && chains.length === 1;
   const previous = mayGoBack ? previousProgram("touchmark", io.env) : undefined;
+
   const ended = new AbortController();
   let program: OtherProgram | undefined;
   let restart: Restart | undefined;
@@ -153,16 +165,17 @@ export async function runService(
   void otherVersionOf(chains, { pollMsMax, versionMin }, ended.signal).then((version) => {
     if (version === undefined || ended.signal.aborted) return;
     const isLater = version > LEDGER_VERSION;
-    program = isLater ? next && { ...next, env: { ...next.env, [UPGRADED_VARIABLE]: "1" } } : previous;
+    const upgraded = next && { ...next, env: { ...next.env, [UPGRADED_VARIABLE]: "1" } };
+    program = isLater ? upgraded : previous;
     restart = program && io.args && restartOf(session, io.args);
     if (restart?.args.some((it) => namesDescriptor(it) || STANDARD_INPUT.test(it))) restart = undefined;
-    const manually =
-      program === undefined ? "Install its release, and restart this command." : "Restart this command.";
-    const message = `The chain now runs ledger version ${version}, and this program version ${LEDGER_VERSION}. ${restart === undefined ? manually : `Switching to the ${isLater ? "next" : "previous"} release.`}`;
+
+    const message = versionChangeMessage(version, program !== undefined, restart !== undefined);
     const level = restart === undefined ? "warn" : "info";
     out.log({ level, message }, `${level}  ${message}`);
     if (restart !== undefined) ended.abort();
   });
+
   try {
     await serve(AbortSignal.any([io.interrupted, ended.signal]));
   } catch (error) {
@@ -171,6 +184,7 @@ export async function runService(
   } finally {
     ended.abort();
   }
+
   if (program === undefined || restart === undefined) return;
   await io.flush();
   switchTo(io, program, restart);

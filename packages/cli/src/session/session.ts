@@ -109,16 +109,19 @@ export class Session {
     const { home, node, json = false, csv = false, table, passphraseFile, timeout, trust } = options;
     // Standard output holds only the CSV, so all other text goes to standard error.
     this.io = csv ? { ...io, out: io.err, isTerminal: false } : io;
+
     this.root = resolve(home ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
     this.networks = new Networks(this.root);
     this.options = options;
     const network = this.networks.find(options.network ?? io.env["TOUCHMARK_NETWORK"]);
     this.home = network?.home ?? this.root;
+
     this.channels = new Channels(this.home);
     this.channel = options.channel;
     this.network = this.channel === undefined ? network : this.channels.get(this.channel);
     this.journalHome = this.channel === undefined ? this.home : this.channels.directoryOf(this.channel);
     this.nodeHome = this.channel === undefined ? this.root : this.channels.nodeHomeOf(this.channel);
+
     this.main = main;
     this.trustFile = trust;
     this.out =
@@ -127,15 +130,18 @@ export class Session {
     this.isJson = json;
     this.isDryRun = options.dryRun === true;
     this.keys = main?.keys ?? new KeyStore(io, { home: this.home, passphraseFile, isDryRun: this.isDryRun });
+
     // The variable names main-chain nodes.
     const fromEnv = this.channel === undefined ? io.env["TOUCHMARK_NODE"] : undefined;
     this.urls = node ?? fromEnv?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];
     if (this.urls.length > NODES_MAX) {
       throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
     }
+
     this.timeoutMs = Number(
       parseDuration("--timeout", timeout ?? DEFAULT_TIMEOUT, SECOND, TIMEOUT_MAX) / MILLISECOND,
     );
+
     const { readAs, apiKeyFile } = options;
     const as = readAs ?? options.as ?? io.env["TOUCHMARK_AS"];
     this.readFlags = as === undefined ? {} : { as };

@@ -44,11 +44,12 @@ function addField(command: Command, name: string, field: AnyField): () => unknow
   const flag = flagOf(name, field);
   const help = helpOf(field);
   const isAlwaysRequired = isRequired && condition === undefined;
-  const add = (it: Option) => {
-    inDomain(field.options.domain, it);
-    command.addOption(section === undefined ? it : it.helpGroup(`${section}:`));
-    return () => command.getOptionValue(it.attributeName());
+  const add = (option: Option) => {
+    inDomain(field.options.domain, option);
+    command.addOption(section === undefined ? option : option.helpGroup(`${section}:`));
+    return () => command.getOptionValue(option.attributeName());
   };
+
   if (isPositional) {
     const words = `${flag}${isList ? "..." : ""}`;
     const positional = new Argument(isAlwaysRequired ? `<${words}>` : `[${words}]`, help);
@@ -56,20 +57,23 @@ function addField(command: Command, name: string, field: AnyField): () => unknow
     command.addArgument(control.kind === "choice" ? positional.choices(control.choices) : positional);
     return () => command.processedArgs[at];
   }
+
   if (control.kind === "flag") return add(new Option(`--${flag}`, help));
   if (control.kind === "choice" && control.isFlags) {
     const options = control.choices.map(
       (it) => new Option(`--${it}`, `${field.options.label}: ${it}. ${help}`),
     );
-    const reads = options.map((it) =>
-      add(it.conflicts(options.filter((other) => other !== it).map((other) => other.attributeName()))),
-    );
+    const reads = options.map((option) => {
+      const others = options.filter((it) => it !== option).map((it) => it.attributeName());
+      return add(option.conflicts(others));
+    });
     return () => control.choices.find((_, at) => reads[at]?.() === true);
   }
+
   const usage = `--${flag} <${argument}>`;
-  const option = isAlwaysRequired ? requiredOption(usage, help) : new Option(usage, help);
-  if (control.kind === "choice") option.choices(control.choices);
-  return add(isList ? option.argParser(collect) : option);
+  const valueOption = isAlwaysRequired ? requiredOption(usage, help) : new Option(usage, help);
+  if (control.kind === "choice") valueOption.choices(control.choices);
+  return add(isList ? valueOption.argParser(collect) : valueOption);
 }
 
 /** How an error names a field that the user gives with a flag. */

@@ -137,8 +137,9 @@ const listCommand = command("config network list", {
   csv: true,
 }).onSession(({ networks, out, isJson }) => {
   const { inUse } = networks;
+  const markOf = (name: string) => (name === inUse ? "*" : "");
   const rows = networks.all.map(([name, { nodes, genesis }]) => ({
-    inUse: isJson ? name === inUse : name === inUse ? "*" : "",
+    inUse: isJson ? name === inUse : markOf(name),
     name,
     chainId: genesis === undefined ? "" : listedChainId(genesis),
     nodes: out.items(nodes, " "),

@@ -56,6 +56,7 @@ export const addCombineCommand = command("node setup combine <requests...>", {
   );
   const plan = await draftPlanOf(session, must(requests[0], "a required argument").network, flags);
   requireCurrencyOffices(requests, plan);
+
   const draft = draftFromRequests(requests, plan);
   const { chainId } = draft;
   if (isRejection(chainId)) {
@@ -64,6 +65,7 @@ export const addCombineCommand = command("node setup combine <requests...>", {
       "Correct the flags, or ask for a corrected request.",
     );
   }
+
   const gaps = foundingGaps(draft.inspect().tradeGaps);
   if (flags.allowIncomplete !== true && gaps.some((it) => it.isRequired)) {
     throw new CliError(
@@ -78,11 +80,13 @@ export const addCombineCommand = command("node setup combine <requests...>", {
       ].join("\n"),
     );
   }
+
   const operators = requests.filter(hasValidator);
   const peers = operators.map((it) => ({ key: it.validatorKey, addresses: [it.address] }));
   const network = await sealNetworkFile({ genesis: draft.json, peers, secret: plan.secret }, operators);
   const file = flags.out ?? `${plan.name}.network.json`;
   saveOutput(file, `${JSON.stringify(network.json, undefined, 2)}\n`);
+
   printNetwork(session, network);
   session.out.note(
     "",

@@ -37,6 +37,7 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
       "Use the home in which you ran `touchmark node setup join`.",
     );
   }
+
   const known = [...network.peers, ...parsePeers(flags.peer ?? [])];
   const request = parseOperatorRequest(await readJson(session.io, file), file);
   const { name, country, legalId, address } = request;
@@ -51,6 +52,7 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
       "Confirm the account key with the organisation by phone. Its node will receive the whole ledger.",
     ],
   });
+
   const change = await admitOperator(client, request);
   if (change.kind === "voting") {
     const { inFavour, needed } = change.tally;
@@ -59,6 +61,7 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
       fields: { proposal: idToText("prop", change.proposal) },
     });
   }
+
   const peers = await currentPeers(client, known);
   if (peers.length === 0) {
     throw usageError(
@@ -66,10 +69,12 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
       "Repeat the command with --peer KEY@ADDRESS.",
     );
   }
+
   const secret = await directory.openSecret(network);
   const invitation = await sealNetworkFile({ genesis: network.genesisJson, peers, secret }, [request]);
   const saved = `${fileStemOf(name)}.invitation.json`;
   writeJson(saved, invitation.json);
+
   if ((await client.get(secretRotations, SINGLETON_KEY)) !== undefined) session.out.note(SECRET_ROTATED);
   cli.done({
     message: `${name} is admitted, and must start its node within a day. Send it the invitation, and confirm the fingerprint by phone.`,

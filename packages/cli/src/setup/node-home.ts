@@ -155,9 +155,11 @@ export class NodeHome {
     const home = join(staging, "new");
     const genesisFile = join(directory.path, "genesis.json");
     const secretFile = join(staging, "ledger.secret");
+
     rmSync(staging, { recursive: true, force: true });
     writeJson(genesisFile, network.genesisJson);
     if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
+
     const failure = runNodeCommand(session.io, [
       ...["init", "--home", home, "--genesis", genesisFile, "--validator-key", directory.validatorKeyFile],
       ...(secret === undefined ? [] : ["--ledger-secret", secretFile]),
@@ -168,9 +170,11 @@ export class NodeHome {
       const advice = "Fix the problem, and repeat the command.";
       throw new CliError("NODE_INIT", EXIT.network, `cannot create the node's home: ${failure}`, advice);
     }
+
     if (tls !== undefined) {
       for (const it of ["cert", "key"] as const) writeDurably(join(home, TLS_FILES[it]), tls[it]);
     }
+
     writeJson(directory.networkFile, network.json);
     const name = networkNameOf(plan.request);
     session.networks.put(name, { nodes: [apiUrlOf(plan)], genesis: objectOf(network.genesisJson) });

@@ -61,6 +61,7 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   const directory = new OperatorDirectory(session);
   const { address, ...details } = detailsOf(network, flags);
   const { requestFile, validatorKeyFile, recoveryKeyFile } = directory;
+
   if (existsSync(directory.networkFile)) {
     throw usageError(
       `${session.root} is already set up for a network`,
@@ -71,11 +72,13 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   if (existsSync(requestFile) && !existsSync(recoveryKeyFile)) {
     throw usageError(`${recoveryKeyFile} is missing`, "Put the file back, and repeat the command.");
   }
+
   const openOrCreate = async (path: string, label: string): Promise<Signer> => {
     const isPlain = flags.insecurePlainKeys === true;
     if (!existsSync(path)) await keys.writeFile(path, newKey(), { isPlain }, label);
     return await keys.validatorSigner(path, label);
   };
+
   const stem = fileStemOf(details.name);
   const account = await openOrCreate(keys.path(flags.as ?? stem), "your account key");
   const recovery = await openOrCreate(recoveryKeyFile, "the recovery key");
@@ -87,6 +90,7 @@ async function request(session: Session, network: string, flags: RequestFlags): 
     recovery,
     encryptionKey: (await keys.custodianKey(validatorKeyFile)).publicKey,
   });
+
   const json =
     address === undefined
       ? signFounderRequest(details, accountKeys)
@@ -94,13 +98,15 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   const file = `${stem}.request.json`;
   writeJson(requestFile, json);
   writeJson(file, json);
+
   out.record({ file, address, accountKey: bytesToHex(account.publicKey) });
+  const nodeFlag = address === undefined ? " --node URL" : "";
   out.note(
     "",
     isJoining(details)
       ? `Send ${file} to the members. It holds no secret. Confirm the account key to them by phone.`
       : `Send ${file} to the member that combines the requests. It holds no secret.`,
-    `When you get the ${isJoining(details) ? "invitation" : "network file"}, run: touchmark node setup join FILE${address === undefined ? " --node URL" : ""}`,
+    `When you get the ${isJoining(details) ? "invitation" : "network file"}, run: touchmark node setup join FILE${nodeFlag}`,
   );
 }
 

@@ -41,6 +41,7 @@ export function printNetwork(
 ): void {
   const { chainId, fingerprint, genesis } = network;
   const { body } = genesis;
+
   const nameOf = (key: Uint8Array) => body.participants.find((it) => equalBytes(it.key, key))?.name;
   const currencies = body.currencies.map(
     (it) =>
@@ -53,6 +54,7 @@ export function printNetwork(
   const gaps = isRunning
     ? undefined
     : foundingGaps(GenesisDraft.parse(network.genesisJson).inspect().tradeGaps);
+
   if (!isJson) out.list(["name", "country", "roles", "address"], members, "");
   if (gaps !== undefined) printGaps(out, gaps);
   out.note("");

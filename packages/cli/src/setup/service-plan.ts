@@ -69,6 +69,7 @@ function moveHome(host: SystemHost, source: string, target: string): void {
     host.run("sync", "-f", incoming);
     renameSync(join(source, "config"), join(source, MOVED));
   }
+
   host.run("sync", "-f", source);
   for (const name of HOME_ENTRIES) {
     if (existsSync(join(incoming, name))) renameSync(join(incoming, name), join(target, name));
@@ -79,13 +80,10 @@ function moveHome(host: SystemHost, source: string, target: string): void {
       `Rename ${MOVED} in ${source} to config.`,
     );
   }
+
   host.run("sync", "-f", target);
-  for (const it of [
-    incoming,
-    ...["data", "recovery", CONNECTION_KEY, MOVED].map((name) => join(source, name)),
-  ]) {
-    rmSync(it, { recursive: true, force: true });
-  }
+  const leftovers = ["data", "recovery", CONNECTION_KEY, MOVED].map((name) => join(source, name));
+  for (const path of [incoming, ...leftovers]) rmSync(path, { recursive: true, force: true });
 }
 
 export function planInstallation(host: SystemHost, installation: Installation): readonly Step[] {
@@ -95,9 +93,11 @@ export function planInstallation(host: SystemHost, installation: Installation): 
   const home = at(homeOf(service));
   const unitFile = at(`/etc/systemd/system/${name}.service`);
   const isChanged = !existsSync(unitFile) || readFileSync(unitFile, "utf8") !== unit;
+
   const run = (program: string, ...args: readonly string[]) => programStep(host, program, ...args);
   const login = ["--home-dir", homeOf(service), "--no-create-home", "--shell", "/usr/sbin/nologin"];
   const directories = service === NODE ? [home, at(BACKUPS)] : [home];
+
   const steps = [
     !host.has("group", GROUP) && run("groupadd", "--system", GROUP),
     !host.has("passwd", name) && run("useradd", "--system", "--gid", GROUP, ...login, name),

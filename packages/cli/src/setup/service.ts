@@ -73,6 +73,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
   if (session.channel !== undefined) {
     throw usageError("this command installs only the main chain's node", "Omit --channel.");
   }
+
   const service = flags.signer === true ? SIGNER : NODE;
   const program = programOf(io);
   if (!isDryRun) requireSystemd(session, service, program);
@@ -80,12 +81,14 @@ async function install(session: Session, extra: readonly string[], flags: Instal
   if (source !== undefined && (await sendAdminRequest(source, { kind: "addresses" })) !== undefined) {
     throw usageError(`the node in ${source} is running`, "Stop it, and repeat the command.");
   }
+
   const isStored = existsSync(service.credential);
   const isFirst = source !== undefined && existsSync(join(source, service.marker));
   const needsPassphrase = isFirst || !isStored || session.options.passphraseFile !== undefined;
   const passphrase = needsPassphrase
     ? await passphraseOf(session, service, isFirst ? source : homeOf(service))
     : undefined;
+
   const options = { program, flags: extra, hasPassphrase: isStored || passphrase !== undefined };
   const unit = service === NODE ? nodeUnit(options) : signerUnit(options);
   const steps = planInstallation(THIS_HOST, { service, source, unit, passphrase });
@@ -93,6 +96,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
     out.note(step.description);
     if (!isDryRun) step.apply();
   }
+
   if (session.isJson) out.record({ steps: steps.map((it) => it.description), unit });
   if (isDryRun) return out.note("", ...unit.split("\n"), "Dry run: nothing was changed.");
   out.note("", `Started ${service.name}. Read its log with: journalctl -u ${service.name} -f`);

@@ -211,6 +211,7 @@ export function toCliError(error: unknown): CliError | undefined {
       withFlagAdvice(error),
     );
   }
+
   if (error instanceof TransactionError) {
     const advice = `${withFlagAdvice(error)}\n${error.outcome.txid === undefined ? NOT_SIGNED : ""}`.trim();
     return new CliError(error.code, EXIT.refused, error.message, advice, error);
@@ -226,6 +227,7 @@ export function toCliError(error: unknown): CliError | undefined {
       `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
+
   if (error instanceof OutOfRange) {
     return usageError(
       `a value is out of range: ${error.message}`,
@@ -233,6 +235,7 @@ export function toCliError(error: unknown): CliError | undefined {
       error,
     );
   }
+
   if (error instanceof DevnetError) {
     return new CliError(error.code, EXIT.network, error.message, error.advice);
   }
@@ -242,7 +245,9 @@ export function toCliError(error: unknown): CliError | undefined {
     const advice = isMissing ? "Run `touchmark key list` to see your keys." : error.advice;
     return new CliError(error.code, isMissing ? EXIT.notFound : EXIT.key, error.message, advice);
   }
-  if (error instanceof Error && "code" in error && error.code === "EACCES" && "path" in error) {
+
+  const isAccessDenied = error instanceof Error && "code" in error && error.code === "EACCES";
+  if (isAccessDenied && "path" in error) {
     return usageError(
       `this user cannot access ${String(error.path)}`,
       "Check its owner and its permissions. Under sudo, a command runs as the owner of its --home.",

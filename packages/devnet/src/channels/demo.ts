@@ -55,28 +55,34 @@ export async function runChannelDemo(demo: Demo): Promise<void> {
     "== Private channel ==",
     `Mia, a manufacturer, and her suppliers Max and Sue run the channel "${CHANNEL_NAME}", with one node each.`,
   );
+
   const [channel] = await Promise.all([
     demo.channel.start(),
     fund(main, Object.keys(DEPOSITS), DEPOSITS.mia),
   ]);
   const chains = { id: demo.channel.id, main, channel };
   const watches = await Promise.all([main, channel].map((it) => watchBalances(it, MEMBERS)));
+
   await moveMoney(chains, depositToChannel, DEPOSITS);
   out.note(
     `Mia deposits ${formatCents(DEPOSITS.mia)} from the main chain, and Max ${formatCents(DEPOSITS.max)}.`,
   );
+
   const [gearbox, lot] = await Promise.all([buyGearboxes(channel), buyMaterial(channel)]);
   out.note(
     `In the channel, Mia buys ${GEARBOXES} gearboxes from Max at ${formatCents(GEARBOX_PRICE)} each,`,
     `and ${MATERIAL} from Sue for ${formatCents(MATERIAL_PRICE)}. The main chain sees neither purchase.`,
   );
+
   const unit = await buildWinch(channel, gearbox, lot);
   out.note("Mia builds a winch from them. It is inspected, certified and sealed.");
+
   await moveMoney(chains, withdrawFromChannel, WITHDRAWALS);
   out.note(
     `Max withdraws ${formatCents(WITHDRAWALS.max)} to the main chain, and Sue ${formatCents(WITHDRAWALS.sue)}.`,
     "",
   );
+
   await checkBalances(demo, chains, watches);
   await discloseWinch(demo, chains, unit);
 }

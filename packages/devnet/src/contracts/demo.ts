@@ -77,12 +77,14 @@ async function setUp(demo: Demo): Promise<Lease> {
     actors.as("dave", 1 % apis.length),
     fund(actors, ["dave"], PRICES.cap * HOURS.length + PRICES.deposit + PRICES.arbiterFee),
   ]);
+
   const hours = { meter: "hours", maxRate: { amount: 1_000, per: SECOND } } as const;
   const [stock] = await Promise.all([
     makeStock(actors, design),
     declareServicePlan(await actors.as("ada"), { version: design.version, maxRate: [hours] }),
   ]);
   const unit = itemOf(stock.units);
+
   const device = nativeSignerOf(newKey());
   await authoriseService(provider, {
     units: [unit],
@@ -90,6 +92,7 @@ async function setUp(demo: Demo): Promise<Lease> {
     validFor: DAY,
   });
   await bindMeter(await actors.as("certifier"), { unit, device: device.publicKey });
+
   const term = { period: PERIOD, periods: HOURS.length, meter: "hours", currency: CURRENCY } as const;
   const { contract } = await createContract(provider, {
     unit,
@@ -97,6 +100,7 @@ async function setUp(demo: Demo): Promise<Lease> {
     ...term,
     ...PRICES,
   });
+
   out.note(
     `Mia makes the generator ${stock.serials.join()}, and a certifier binds its hour meter.`,
     `She offers it to Dave for ${HOURS.length} months. A month lasts ${PERIOD_SECONDS} seconds in this demo.`,
@@ -151,6 +155,7 @@ async function runTerm(lease: Lease): Promise<Nanos> {
   demo.out.note(
     `Dave accepts. He prefunds the cap for every month, and a deposit of ${formatCents(PRICES.deposit)}.`,
   );
+
   const scrap = op("unit.scrap", { unit, how: "destroyed" });
   await Promise.all([
     report(lease, start, 1),
@@ -164,6 +169,7 @@ async function runTerm(lease: Lease): Promise<Nanos> {
     reportOutage(customer, { contract }).then(() => endOutage(customer, { contract })),
   ]);
   demo.out.note("The generator is down for a while, which earns Dave a credit.");
+
   for (const [at, hours] of HOURS.entries()) {
     const isReported = at < REPORTED_PERIODS;
     if (isReported && at > 0) await report(lease, start, at + 1);

@@ -35,11 +35,13 @@ export async function watchBalances(
     const balance = await client.get(balances, { account: actors.account(name), currency });
     return balance === undefined ? 0 : balance.free + (withHeld ? balance.held : 0);
   };
+
   const before = await Promise.all(names.map(read));
   const changes = async () => {
     const after = await Promise.all(names.map(read));
     return Object.fromEntries(names.map((name, at) => [name, (after[at] ?? 0) - (before[at] ?? 0)]));
   };
+
   const money = (amount: number) => formatMoney(amount, { code: currency, decimals: CURRENCY_DECIMALS });
   const check = async (out: DemoOutput, expected: Expected) => {
     const rows = Object.entries(await changes()).map(([participant, change]) => {
@@ -52,5 +54,6 @@ export async function watchBalances(
       throw mismatchError("the balances differ from the expected amounts");
     }
   };
+
   return { changes, check };
 }

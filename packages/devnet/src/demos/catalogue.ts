@@ -65,7 +65,11 @@ async function publishWithRemixes(
     const price = offers[maker];
     if (price === undefined) return;
     await createOffer(await actors.once(maker, `${maker} ${name}`), {
-      ...{ version, leadTime, currency: CURRENCY, quantity: OFFERED_UNITS, expires: OFFER_TERM },
+      version,
+      leadTime,
+      currency: CURRENCY,
+      quantity: OFFERED_UNITS,
+      expires: OFFER_TERM,
       unitPrice: Amount.of(price),
     });
   };

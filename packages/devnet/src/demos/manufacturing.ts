@@ -37,14 +37,17 @@ export async function runManufacturingDemo(
     "Cy orders three 3D-printed hinges. Every step is recorded on the ledger.",
     "",
   );
+
   const run = Date.now().toString(36);
   const step = async <T>(description: string, action: () => Promise<T>): Promise<T> => {
     onStep?.(description);
     const start = performance.now();
     const result = await action();
-    out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);
+    const seconds = (performance.now() - start) / 1_000;
+    out.note(`${seconds.toFixed(1).padStart(5)} s  ${description}`);
     return result;
   };
+
   await step("Fund the buyer and the makers", () =>
     fund(actors, ["cy", "mia", "max", "moe"], STARTING_BALANCE),
   );
@@ -57,7 +60,9 @@ export async function runManufacturingDemo(
   const kit = await step("Test and publish Otto's print settings", () =>
     publishSettings(actors, version, run),
   );
-  const reader = new TaskClient({ ...(await actors.as("cy")).options, apis });
+
+  const { options } = await actors.as("cy");
+  const reader = new TaskClient({ ...options, apis });
   const balances = await watchBalances(actors, ["cy", ...Object.keys(PAYOUTS)], { reader });
   const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
     runTender(actors, version, kit),
@@ -65,6 +70,7 @@ export async function runManufacturingDemo(
   await step("Download the design with Mia's licence, and decrypt it", async () =>
     decryptFile(await actors.as("mia"), file),
   );
+
   const { units, lot } = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
     produceUnits(actors, order, standard),
   );
@@ -76,8 +82,10 @@ export async function runManufacturingDemo(
     ]),
   );
   await step("Deliver; Cy scans the chips and releases the payment", () => handOver(actors, order, chips));
+
   out.note("", `Cy paid ${formatCents(PRICE)}, which the ledger split in a single transaction:`);
   await balances.check(out, { ...PAYOUTS, cy: [-PRICE, "three hinges and their inspection"] });
+
   out.note(
     "",
     "The first hinge's authenticity and full history (its digital thread), checked against the genesis file:",

@@ -24,6 +24,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   for (const maker of Object.keys(BIDS)) {
     licences.set(maker, await license(actors, version, maker, { quota: 10 }));
   }
+
   const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR);
   const { rfq } = await createRfq(await actors.as("cy"), {
     version,
@@ -45,6 +46,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
       arbiterFee: Amount.of(600),
     },
   });
+
   const bid = async (name: Bidder) =>
     createBid(await actors.as(name), {
       rfq,
@@ -54,6 +56,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
     });
   await bid("mia");
   await Promise.all([bid("max"), bid("moe")]);
+
   const reveal = async (name: Bidder) => revealBid(await actors.as(name), { rfq, shouldWait: true });
   await Promise.all([reveal("moe"), reveal("max")]);
   // The last reveal awards the RFQ, and only the winner learns the order's id from it.

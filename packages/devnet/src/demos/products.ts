@@ -124,7 +124,11 @@ export async function makeStock(
   const prefix = `${serialPrefixOf(metadata.title)}-${uniqueTag()}`;
   const serials = Array.from({ length: quantity }, (_, at) => `${prefix}-${at + 1}`);
   const { job } = await startJob(client, {
-    ...{ target: { version }, type: "stock", quantity, machine, lots: lots ?? [lot] },
+    target: { version },
+    type: "stock",
+    quantity,
+    machine,
+    lots: lots ?? [lot],
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });

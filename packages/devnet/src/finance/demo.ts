@@ -112,6 +112,7 @@ async function pass(
     if (repayment === undefined) return sellReceivable(seller, { ...input, price });
     return pledgeReceivable(seller, { ...input, loan: price, repayment });
   };
+
   const offered = await makeOffer();
   await acceptReceivable(await actors.as(to), offered);
   return offered.receivable;
@@ -119,7 +120,8 @@ async function pass(
 
 async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promise<void> {
   const { actors } = demo;
-  const until = (await actors.as("otto")).after(DAY);
+  const otto = await actors.as("otto");
+  const until = otto.after(DAY);
   const terms = {
     amount: LOAN.repayment,
     price: LOAN.price,
@@ -129,12 +131,14 @@ async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promis
   };
   const sale = { ...terms, to: actors.account("dave") };
   const pledge = { ...terms, ...LOAN, to: actors.account("financier") };
+
   const attempts = [
     ["otto", "Otto sells his part again", { ...sale, receivable: sold }, "NOT_YOURS"],
     ["otto", "Otto pledges the part he sold", { ...pledge, receivable: sold }, "NOT_YOURS"],
     ["bob", "Bob sells the part he pledged", { ...sale, receivable: pledged }, "RECEIVABLE_PLEDGED"],
     ["bob", "Bob pledges it again", { ...pledge, receivable: pledged }, "RECEIVABLE_PLEDGED"],
   ] as const;
+
   await Promise.all(
     attempts.map(async ([by, attempt, fields, code]) =>
       expectRefusal(
@@ -151,16 +155,19 @@ async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promis
 async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promise<void> {
   const { actors } = demo;
   const [alice, otto] = await Promise.all([actors.as("alice"), actors.as("otto")]);
-  const receivable = itemOf((await otto.require(invoices, invoice)).receivables);
-  expectEqual("Otto's receivable", (await otto.require(receivables, receivable)).amount, face);
-  const [bobs, carols, daves] = Object.values(TIERS).map(formatCents);
-  const tiers = `Otto pays Bob with ${bobs} of the invoice. Bob passes ${carols} to Carol, and Carol ${daves} to Dave.`;
+  const issued = await otto.require(invoices, invoice);
+  const receivable = itemOf(issued.receivables);
+  const { amount } = await otto.require(receivables, receivable);
+  expectEqual("Otto's receivable", amount, face);
+
+  const tiers = `Otto pays Bob with ${formatCents(TIERS.bob)} of the invoice. Bob passes ${formatCents(TIERS.carol)} to Carol, and Carol ${formatCents(TIERS.dave)} to Dave.`;
   const bob = await chapter(demo, tiers, {}, async () => {
     const first = await pass(actors, "otto", "bob", { receivable, amount: TIERS.bob });
     const second = await pass(actors, "bob", "carol", { receivable: first, amount: TIERS.carol });
     await pass(actors, "carol", "dave", { receivable: second, amount: TIERS.dave });
     return first;
   });
+
   const rest = face - TIERS.bob;
   const price = Amount.of(rest - DISCOUNT);
   const financed = { otto: price, bob: LOAN.price, financier: -price - LOAN.price };
@@ -174,9 +181,11 @@ async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promi
         pass(actors, "bob", "financier", { receivable: bob, ...LOAN }),
       ]),
   );
+
   await chapter(demo, "Both try to raise money on the same parts twice.", {}, () =>
     tryTwice(demo, receivable, bob),
   );
+
   const payouts = {
     alice: -face,
     financier: rest + LOAN.repayment,
@@ -196,6 +205,7 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     "== Supply-chain finance ==",
     `Alice buys gearbox housings from Otto at ${formatCents(UNIT_PRICE)} each.`,
   );
+
   const [{ version }, alice] = await Promise.all([
     publishProduct(actors, { title: "Gearbox housing", price: ROYALTY }),
     actors.as("alice"),
@@ -204,6 +214,7 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
   ]);
   const dues = ROYALTY + (UNIT_PRICE * (await alice.parameter("fundBps"))) / BPS;
   const share = UNIT_PRICE - dues;
+
   const placing =
     "She orders two on net 60 terms and one through escrow, against which Otto takes an advance.";
   const [onCredit, inEscrow] = await chapter(
@@ -213,13 +224,13 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     async () => {
       const ids = await Promise.all([order(actors, version, 2, NET_60), order(actors, version, 1)]);
       const request = { order: ids[1], financier: actors.account("financier"), ...ADVANCE };
-      await acceptAdvance(
-        await actors.as("financier"),
-        await createAdvance(await actors.as("otto"), request),
-      );
+      const financier = await actors.as("financier");
+      const advance = await createAdvance(await actors.as("otto"), request);
+      await acceptAdvance(financier, advance);
       return ids;
     },
   );
+
   const settled = {
     alice: -UNIT_PRICE - 2 * dues,
     otto: share - ADVANCE.repayment,
@@ -231,7 +242,9 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     return await fulfil(actors, onCredit);
   });
   if (invoice === undefined) throw mismatchError("the order with payment terms issued no invoice");
+
   await tradeInvoice(demo, invoice, 2 * share);
+
   const debit =
     "Alice orders one more, payable in one second, and does nothing. The ledger debits her at maturity.";
   await chapter(demo, debit, { alice: -UNIT_PRICE, otto: share }, async () => {
@@ -240,5 +253,6 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
       await alice.sleep(POLL_MS);
     }
   });
+
   out.note("", "Every balance was read with a proof, and changed by exactly the expected amount.");
 }

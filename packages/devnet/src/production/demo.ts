@@ -68,6 +68,7 @@ async function deliverBatch(actors: Actors, tier: keyof typeof TIERS, supply: Su
 async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): Promise<void> {
   const { actors, out } = demo;
   const [max, mia, carl] = await Promise.all([actors.as("max"), actors.as("mia"), actors.as("carl")]);
+
   const logger = nativeSignerOf(newKey());
   const { id: shipment } = await despatchLot(max, adhesive, batch, {
     reference: nextNumber(actors, "DN"),
@@ -75,11 +76,13 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
     limits: [COLD_CHAIN],
   });
   await handOverShipment(max, { shipment, carrier: actors.account("carl") });
+
   const { despatchedAt: at } = await max.require(shipments, shipment);
   const reading = { measure: COLD_CHAIN.measure, value: 14 * DEGREE, at };
   const signature = logger.sign(loggerReadingDigest(carl, { ...reading, shipment }));
   await reportBreach(carl, { shipment, reading: { ...reading, signature } });
   out.note("Max makes the adhesive, which must stay at 2 to 8 °C. In Carl's lorry, the logger signs 14 °C.");
+
   await receiveShipment(mia, { shipment, rejected: ["1=all"] });
   const { goods } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
   const lot = toId("lot", goods.id);
@@ -91,6 +94,7 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
     acknowledgeWarnings: true,
   });
   out.note("Mia rejects it. Max releases it from quarantine, and sends it to Cy.");
+
   const attempt = sendUnchecked(
     await actors.as("cy"),
     op("shipment.receive", { shipment: must(resale.id, "the shipment"), differences: [] }),

@@ -61,6 +61,7 @@ async function manufacture({
     fund(actors, ["sue"], REFUND),
   ]);
   out.note("Sue supplies two lots of PLA. Mia splits both, and blends a part of each.");
+
   const make = async (design: typeof wheel, lot: Id<"lot">, quantity = 1) =>
     (await makeStock(actors, design, { lots: [lot], quantity })).units;
   const [blended, ...singles] = await Promise.all([
@@ -77,6 +78,7 @@ async function manufacture({
     "wheel C": itemOf(made, 2),
     "wheel D": itemOf(made, 3),
   };
+
   out.note("She prints wheels A and B from the blend, and wheel C from the first lot.");
   out.note("Wheel D, an axle and a trolley come from the second lot alone.");
   return { damp, units: { ...wheels, axle: itemOf(made, 4), trolley: itemOf(made, 5) } };
@@ -150,6 +152,7 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   const { actors, out } = demo;
   const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
   const balances = await watchBalances(actors, ["sue", "alice"]);
+
   await requestRefund(alice, { recall });
   // Sue did not make the wheel, so she must name it.
   await offerRemedy(sue, {
@@ -160,17 +163,21 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   });
   await acceptRemedy(alice, { unit: units["wheel B"] });
   out.note(`Alice asks for a refund for wheel B. Sue offers ${formatCents(REFUND)}, and Alice accepts.`);
+
   const repair = sampleFile("repair.txt", "Annealed and load tested");
   await Promise.all([
     offerRemedy(sue, { recall, units: [units["wheel A"]], repair, expires: DAY }),
     sellRecalled(actors, units["wheel C"]),
   ]);
   out.note("Bob cannot buy wheel C until he acknowledges the recall.");
+
   await acceptRemedy(cy, { unit: units["wheel A"] });
   out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
+
   await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
   expectEqual("the changes of the balances", await balances.changes(), { sue: -REFUND, alice: REFUND });
-  const progress = await (await actors.as("mia")).api.call(getRecallProgress, { id: recall });
+  const mia = await actors.as("mia");
+  const progress = await mia.api.call(getRecallProgress, { id: recall });
   expectEqual("the progress", [progress.units, progress.repaired, progress.refunded], [3, 1, 1]);
   out.note(`The recall is ${completionOf(progress)}% complete: 2 of 3 wheels have had a remedy.`);
 }

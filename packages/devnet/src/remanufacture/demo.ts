@@ -64,6 +64,7 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
     "== Remanufacture ==",
     "Noor publishes a pump impeller with a two-year warranty, and Mia makes three from 60g of PLA.",
   );
+
   const [design] = await Promise.all([
     publishProduct(actors, { title: "Pump impeller", designer: "noor", policy: "licensed" }),
     fund(actors, ["otto", "carol"], 10_000),
@@ -73,6 +74,7 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
     watchBalances(actors, Object.keys(EXPECTED)),
     declareServicePlan(await actors.as("noor"), { version: design.version, warranty: WARRANTY }),
   ]);
+
   const { units } = await makeStock(actors, design, { quantity: BATCH });
   const worn = itemOf(units, 0);
   const spare = itemOf(units, 1);
@@ -83,9 +85,11 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
   out.note(
     `Carol buys one for ${formatCents(PRICES.new)}, which starts Mia's warranty. Otto buys another for ${formatCents(PRICES.core)}.`,
   );
+
   await remanufacture(demo, design, spare);
   await exchange(demo, spare, worn);
   const [, made] = await Promise.all([claim(demo, spare), recycle(demo, design, worn)]);
+
   await balances.check(out, EXPECTED);
   out.note(
     "",
@@ -104,6 +108,7 @@ async function remanufacture(
     actors.as("otto"),
     equipMaker(actors, "otto"),
   ]);
+
   const terms = {
     quota: 1,
     period: Duration.of(30n * DAY),
@@ -111,6 +116,7 @@ async function remanufacture(
     validFor: WARRANTY,
   };
   await grantRemanufacture(noor, { version, grantee: actors.account("otto"), ...terms });
+
   const work = {
     unit,
     instrument: gauge,
@@ -118,6 +124,7 @@ async function remanufacture(
     arbiterFee: euros(PRICES.arbiterFee),
   };
   await Promise.all([decryptFile(otto, file), remanufactureUnit(otto, work)]);
+
   const { label, warranties } = await laterLifeOf(otto, unit);
   expectEqual("the label", label, "remanufactured");
   expectEqual(
@@ -125,6 +132,7 @@ async function remanufacture(
     warranties.map((it) => `${it.warrantor} ${it.until - it.from}`).join(),
     `otto ${WARRANTY}`,
   );
+
   out.note(
     "",
     "Noor licenses Otto to remanufacture one impeller a month, and Otto decrypts its design file.",
@@ -177,11 +185,13 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     createLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
     sellUnit(actors, unit, "otto", "sue"),
   ]);
+
   const wholeBatch = { class: MATERIAL, in: "mg", quantity: Quantity.of(BATCH * 20_000) };
   const cheat = op("unit.recycle", { unit, yields: [wholeBatch], digest: await documentDigest(undefined) });
   const text =
     "The core is too worn, so Otto gives it to Sue. She claims the batch's 60g, but its share is 20g";
   await expectRefusal(demo, "YIELD_EXCEEDS_SHARE", text, sendUnchecked(sue, cheat));
+
   const recycled = await recycleUnit(sue, {
     unit,
     yields: [{ name: MATERIAL, measurement: parseMeasurement("19g") }],
@@ -189,8 +199,11 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
   const blend = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
   const lot = await handOverLot(sue, mia, blend.lot);
   const { left, unit: measure } = await mia.require(lots, lot);
-  const made = itemOf((await makeStock(actors, design, { lots: [lot] })).units);
-  const content = (await laterLifeOf(mia, made)).recycledContent.map(recycledShareText).join();
+
+  const stock = await makeStock(actors, design, { lots: [lot] });
+  const made = itemOf(stock.units);
+  const { recycledContent } = await laterLifeOf(mia, made);
+  const content = recycledContent.map(recycledShareText).join();
   // 19g of 49g is 38.7755%.
   expectEqual("the recycled content", content, `38.77% recycled ${MATERIAL}`);
   out.note(

@@ -20,10 +20,13 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
   const balances = await watchBalances(actors, ["carol", "mia", "max"], {
     currency: COMMUNITY_CURRENCY.code,
   });
+
   const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR, BIDDING_MS_MIN);
   const carol = await actors.as("carol");
   const { rfq } = await createRfq(carol, {
-    ...{ version, quantity: 1, currency: COMMUNITY_CURRENCY.code },
+    version,
+    quantity: 1,
+    currency: COMMUNITY_CURRENCY.code,
     maxUnitPrice: Amount.of(PRICES.max),
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),
@@ -33,6 +36,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     "",
     `Carol asks for quotes, with a bonus that falls from ${money(BONUS)} to zero while bidding is open.`,
   );
+
   const bid = async (name: keyof typeof PRICES) =>
     (await createBid(await actors.as(name), { rfq, unitPrice: Amount.of(PRICES[name]) })).bid;
   await bid("max");
@@ -40,6 +44,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
   out.note(
     `Max bids ${money(PRICES.max)} at once, only for the bonus. Mia bids ${money(PRICES.mia)} a little later, and wins.`,
   );
+
   while ((await carol.require(rfqs, rfq)).status === "OPEN") await carol.sleep(POLL_MS);
   const [{ bonus }, { priorityAt }, order] = await Promise.all([
     carol.require(rfqs, rfq),
@@ -47,6 +52,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     awardedOrder(carol, rfq),
   ]);
   if (bonus === undefined || order === undefined) throw mismatchError("the RFQ has no bonus or no winner");
+
   await fulfilOrder(actors, order, "mia", "carol");
   const earned = Number((BigInt(BONUS) * (bonus.until - priorityAt)) / (bonus.until - bonus.from));
   out.note(

@@ -47,6 +47,7 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
     `Carol runs a town's workshop scheme, which pays in the community currency ${ISAR}.`,
     "",
   );
+
   const [design] = await Promise.all([
     publishProduct(actors, { title: "Bicycle lamp bracket" }),
     issueCommunityCurrency(actors, { carol: 10_000, mia: 1_000, max: 1_000 }),
@@ -55,6 +56,7 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
   out.note(
     `The validators have licensed ${ISAR}. Commands on this devnet now need --currency EUR or --currency ${ISAR}.`,
   );
+
   const balances = await watchBalances(actors, Object.keys(PAYOUTS), { currency: ISAR });
   const { reward } = await createReward(await actors.as("carol"), {
     name: "Circular Bavaria",
@@ -73,8 +75,10 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
   out.note(
     `Carol escrows ${money(BUDGET)}, with a cap of ${money(CAP)} for each company. Ivo checks the claims.`,
   );
+
   await claimAndDecide(demo, reward, design);
-  const { paid, reserved, available } = await (await actors.as("ivo")).require(rewards, reward);
+  const ivo = await actors.as("ivo");
+  const { paid, reserved, available } = await ivo.require(rewards, reward);
   await balances.check(out, PAYOUTS);
   expectEqual(
     "the paid, reserved and available budget",
@@ -85,6 +89,7 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
     "",
     `${money(available)} of the budget is left. It returns to Carol in 30 days, unless it is claimed.`,
   );
+
   await runBonusTender(demo, design);
 }
 
@@ -92,6 +97,7 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   const { actors, out } = demo;
   const claim = async (name: string, activity: RewardActivity, subjects: readonly RewardWork["id"][]) =>
     (await claimRewards(await actors.as(name), { reward, activity, subjects })).claims;
+
   const [bavarian, dutch, kit] = await Promise.all([
     makeStock(actors, design, { quantity: 4 }),
     makeStock(actors, design, { maker: "max" }),
@@ -104,6 +110,7 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   out.note(
     "Mia makes four brackets in Bavaria, and Max one in the Netherlands. Otto publishes the first tested settings.",
   );
+
   const local = bavarian.units;
   const foreign = itemOf(dutch.units);
   const [[doubted, ...accepted], ofKit] = await Promise.all([
@@ -111,6 +118,7 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
     claim("otto", "kit", [kit]),
   ]);
   if (doubted === undefined) throw mismatchError("Mia made no claim");
+
   const attempts = [
     ["Mia claims a fourth unit", "REWARD_CAP_REACHED", "mia", local.slice(3)],
     ["Mia claims a unit again", "REWARD_CLAIMED", "mia", local.slice(0, 1)],
@@ -120,9 +128,11 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   for (const [text, code, name, work] of attempts) {
     await expectRefusal(demo, code, text, claim(name, "production", work));
   }
+
   await repairAndRecycle(actors, foreign);
   out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
   const later = await Promise.all([claim("moe", "repair", [foreign]), claim("sue", "recycling", [foreign])]);
+
   const ivo = await actors.as("ivo");
   await Promise.all([
     rejectRewardClaim(ivo, { claim: doubted, reason: "Not found at the workshop" }),

@@ -66,6 +66,7 @@ async function setUp(demo: Demo): Promise<Fleet> {
     `Ada designs an engine that needs service every ${SERVICE_HOURS} hours, and a fan that lasts ${FAN_LIFE_HOURS} hours.`,
     "Mia makes two engines and three fans, and operates them. Max is her workshop.",
   );
+
   const [engine, fan, owner, workshop, certifier] = await Promise.all([
     makeParts(demo, "Diesel engine", 2, {
       maxRate: [{ meter: "hours", maxRate: DEMO_RATE }],
@@ -76,6 +77,7 @@ async function setUp(demo: Demo): Promise<Fleet> {
     actors.as("max", 1 % apis.length),
     actors.as("certifier", 2 % apis.length),
   ]);
+
   const withDevice = (at: number): Engine => ({ ...engine(at), device: nativeSignerOf(newKey()) });
   const engines = [withDevice(0), withDevice(1)] as const;
   const fans = [fan(0), fan(1), fan(2)] as const;
@@ -86,6 +88,7 @@ async function setUp(demo: Demo): Promise<Fleet> {
     ),
     ...engines.map((it, at) => installUnit(owner, { unit: fan(at).unit, into: it.unit, slot: "fan" })),
   ]);
+
   await Promise.all(
     engines.map(({ unit, device }) => bindMeter(certifier, { unit, device: device.publicKey })),
   );
@@ -148,10 +151,14 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
   const [old, other, spare] = fans;
   const exchange = async (engine: Engine, hours: number, out: Part, into: Part) =>
     recordService(workshop, {
-      ...{ unit: engine.unit, work: "maintenance", summary: "Changed the oil and the fan" },
-      ...{ removed: [out.unit], installed: [{ unit: into.unit, slot: "fan" }] },
+      unit: engine.unit,
+      work: "maintenance",
+      summary: "Changed the oil and the fan",
+      removed: [out.unit],
+      installed: [{ unit: into.unit, slot: "fan" }],
       signedReading: await reading(fleet, engine, hours),
     });
+
   await exchange(first, 650, old, spare);
   await exchange(second, 480, other, old);
   await Promise.all([
@@ -162,10 +169,12 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
   demo.out.note(
     `Max services both engines, and moves ${old.serial} to the engine with 480 hours. It keeps its 650.`,
   );
+
   await relayReadings(owner, { readings: [await reading(fleet, second, 830)] });
   await expectHours(owner, old, 650 + (830 - 480));
   demo.out.note(`That engine runs another 350 hours, so the fan reaches its limit of ${FAN_LIFE_HOURS}.`);
   await showDue(fleet, ["service ok", "life ok", "life overdue", "service ok"]);
+
   const hide = installUnit(owner, { unit: second.unit, into: first.unit, slot: "auxiliary" });
   await expectRefusal(
     demo,
@@ -179,6 +188,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, certifier, engines, fans } = fleet;
   const [, engine] = engines;
   const [old, other] = fans;
+
   await Promise.all([
     reportDamage(owner, { unit: other.unit, reason: "Dropped in the store" }),
     removeUnit(owner, { unit: old.unit }),
@@ -190,6 +200,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
     `Mia drops ${other.serial}, reports it, and tries to install it`,
     fit,
   );
+
   const note = "The fan ran 20 hours on a test bench.";
   await Promise.all([
     recordService(workshop, { unit: other.unit, work: "inspection", summary: "No cracks" }),
@@ -200,6 +211,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
     work: "repair",
     installed: [{ unit: other.unit, slot: "fan" }],
   });
+
   await Promise.all([expectHours(workshop, other, 500), expectHours(workshop, old, FAN_LIFE_HOURS)]);
   const [{ faults }, { items }] = await Promise.all([
     readUnitUsage(workshop, engine.unit),

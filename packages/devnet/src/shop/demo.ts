@@ -78,8 +78,12 @@ export async function runShopDemo(demo: Demo): Promise<void> {
 async function publishBracket({ actors }: Demo, run: string): Promise<Id<"vers">> {
   const { version } = await publishOrRevise(await actors.as("ada"), {
     ...(await modelFiles("shelf-bracket", cornerBracket(), [{ colour: [70, 74, 84] }], run)),
-    ...{ title: "Shelf bracket", description: "Holds a small shelf. It takes countersunk M5 screws." },
-    ...{ currency: CURRENCY, price: ROYALTY, policy: "licensed", tags: ["bracket", "home"] },
+    title: "Shelf bracket",
+    description: "Holds a small shelf. It takes countersunk M5 screws.",
+    currency: CURRENCY,
+    price: ROYALTY,
+    policy: "licensed",
+    tags: ["bracket", "home"],
   });
   return version;
 }

@@ -21,8 +21,11 @@ const BATCH_NUMBER_BYTES = 3;
 export async function appointAgent(actors: Actors, maker: string, dailyCents: number) {
   const name = `${maker}-agent`;
   const { member } = await appointStaff(await actors.once(maker, name), {
-    ...{ roles: ["integration"], signer: await actors.signer(name) },
-    ...{ limit: Amount.of(dailyCents), currency: CURRENCY, period: Duration.of(DAY) },
+    roles: ["integration"],
+    signer: await actors.signer(name),
+    limit: Amount.of(dailyCents),
+    currency: CURRENCY,
+    period: Duration.of(DAY),
   });
   await shareOrderMessages(await actors.as(maker), { people: [member] });
   return {
@@ -61,6 +64,7 @@ export async function withAgents<T>(
   const stop = new AbortController();
   const signal = AbortSignal.any([stop.signal, actors.signal]);
   const events: AgentEvent[] = [];
+
   const open = async ({ maker, client, policy }: DemoAgent) =>
     await Agent.open(
       { ...client.options, signal },
@@ -76,7 +80,9 @@ export async function withAgents<T>(
         },
       },
     );
-  const running = Promise.all((await Promise.all(makers.map(open))).map((it) => it.run(POLL_MS)));
+
+  const agents = await Promise.all(makers.map(open));
+  const running = Promise.all(agents.map((it) => it.run(POLL_MS)));
   try {
     return await play(events);
   } finally {

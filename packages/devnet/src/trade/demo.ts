@@ -52,7 +52,9 @@ async function supplyBearings(actors: Actors, maker: Maker): Promise<void> {
 async function publishDesigns(actors: Actors) {
   const [hub, bracket] = await Promise.all([
     publishProduct(actors, {
-      ...{ title: "Rover hub", shape: spurGear(), price: Amount.of(20) },
+      title: "Rover hub",
+      shape: spurGear(),
+      price: Amount.of(20),
       materials: [parseMaterial("PLA=180g..200g")],
       tolerances: parseTolerances("mass=180g..200g"),
     }),
@@ -60,7 +62,8 @@ async function publishDesigns(actors: Actors) {
   ]);
   const start = performance.now();
   const { version } = await publishProduct(actors, {
-    ...{ title: "Rover wheel module", price: Amount.of(100) },
+    title: "Rover wheel module",
+    price: Amount.of(100),
     materials: ["PLA=18g..22g", "bearing-608=2pcs"].map(parseMaterial),
     parts: [
       { version: hub.version, quantity: 1 },
@@ -93,7 +96,10 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   const client = await actors.as(BUYER);
   const deadline = performance.now() + BIDDING_PERIODS_MAX * biddingMs;
   const { rfq } = await createRfq(client, {
-    ...{ version, quantity: QUANTITY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
+    version,
+    quantity: QUANTITY,
+    currency: CURRENCY,
+    maxUnitPrice: Amount.of(3_000),
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
   });

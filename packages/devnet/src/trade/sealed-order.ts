@@ -126,18 +126,19 @@ async function checkPassport({ actors, out }: Demo, unit: Id<"unit">): Promise<v
   const { authenticity, product } = await readPassport(new NodePassportSource(reader.api, reader.light), {
     unit,
   });
+
   expectEqual("the passport's result", authenticity.result, "genuine");
   expectEqual("the new product's services", product?.usage.services.length, 0);
-  expectEqual(
-    "a cancelled handover",
-    product?.timeline.some((it) => isEventName(it.kind, "unit.rescinded")),
-    false,
-  );
+  const hasCancelledHandover = product?.timeline.some((it) => isEventName(it.kind, "unit.rescinded"));
+  expectEqual("a cancelled handover", hasCancelledHandover, false);
+
+  const steps = await readUnitProcess(reader, unit);
   expectEqual(
     "the steps",
-    (await readUnitProcess(reader, unit)).map((it) => it.status),
+    steps.map((it) => it.status),
     STEPS.map(() => "done"),
   );
+
   const lines = await unitProcessLines(reader, unit);
   out.note(
     "",
@@ -154,18 +155,24 @@ export async function runSealedOrder(demo: Demo): Promise<void> {
     "Ada's licensed bushing must be printed, annealed, inspected and sealed. No maker has its PETG.",
     "",
   );
+
   const [{ version }] = await Promise.all([
     publishProduct(actors, {
-      ...{ title: "Rover bushing", policy: "licensed", price: Amount.of(CENTS.royalty) },
-      ...{ materials: [parseMaterial("PETG=20g")], steps: STEPS.map(parseProcessStep) },
+      title: "Rover bushing",
+      policy: "licensed",
+      price: Amount.of(CENTS.royalty),
+      materials: [parseMaterial("PETG=20g")],
+      steps: STEPS.map(parseProcessStep),
     }),
     publishRateCards(actors),
   ]);
+
   const { maker, price } = await cheapestMaker(demo, version);
   const [{ client }] = await Promise.all([
     appointAgent(actors, maker, CENTS.perDay),
     offerMaterial(actors, maker, CHOICE.material, PART),
   ]);
+
   const balances = await watchBalances(actors, ["cy", maker, "sue", "ivo", "ada"]);
   const { order } = await buyPart(await actors.as("cy"), {
     version,
@@ -176,11 +183,11 @@ export async function runSealedOrder(demo: Demo): Promise<void> {
   out.note(
     `  cy    Orders one in black PETG in the shop, where ${maker} is cheapest at ${formatCents(price.total)}`,
   );
+
   const agent = { maker, client, policy: policyText(demo, maker, version) };
-  await checkPassport(
-    demo,
-    await withAgents(demo, [agent], (events) => playPeople(demo, maker, order, events)),
-  );
+  const unit = await withAgents(demo, [agent], (events) => playPeople(demo, maker, order, events));
+  await checkPassport(demo, unit);
+
   const { making, shipping, tax } = price.lines;
   await balances.check(out, {
     cy: [-price.total, "the shop's price"],

@@ -109,6 +109,7 @@ export function channelRows(view: ChannelView): Row {
       .map((it) => it.name)
       .join(", ") || undefined;
   const closed = record.closure === undefined ? "" : ` (${CLOSURE_REASONS[record.closure.reason]})`;
+
   return {
     channel: `${record.name} (${idToText("chan", summary.id)})`,
     status: `${record.status}${closed}`,
@@ -170,34 +171,43 @@ function outageStep(outage: ChannelOutage, name: string): string {
     : `The channel's node does not answer. Its operator starts it with ${start}.`;
 }
 
-function openSteps(
-  { summary, outage, name, now }: ChannelView,
+/** What to do if anchors or transfers are late. Undefined if relaying works. */
+function relayStep(
+  { summary, outage, now }: ChannelView,
   command: (verb: string, flags?: string) => string,
-) {
-  const { record, main, channel, unclaimed, anchorExpiry } = summary;
-  const steps = outage === undefined ? [] : [outageStep(outage, name)];
+): string | undefined {
+  const { record, main, channel, anchorExpiry } = summary;
   const lateAfter = LATE_INTERVALS * anchorInterval(record.anchorTimeout) + IDLE_BLOCK_TIME;
   if (now > anchorExpiry) {
-    steps.push(
-      `The anchor timeout has passed. Run ${command("relay")} to keep the channel open, or ${command("close", " --request")} to close it.`,
-    );
-  } else if (outage !== undefined) {
-    steps.push(`If no block is anchored by ${timeToText(anchorExpiry)}, a member can request closure.`);
-  } else if (main.anchor.height === 0 || now - main.anchor.time > lateAfter) {
-    steps.push(
-      `No recent block is anchored. Run ${command("relay")}, or a member can request closure after ${timeToText(anchorExpiry)}.`,
-    );
-  } else if (main.pending?.length || channel?.pending?.length) {
-    steps.push(
-      `If transfers stay pending, ${command("relay", " --once")} delivers them or says why it cannot.`,
-    );
+    return `The anchor timeout has passed. Run ${command("relay")} to keep the channel open, or ${command("close", " --request")} to close it.`;
   }
+  if (outage !== undefined) {
+    return `If no block is anchored by ${timeToText(anchorExpiry)}, a member can request closure.`;
+  }
+  if (main.anchor.height === 0 || now - main.anchor.time > lateAfter) {
+    return `No recent block is anchored. Run ${command("relay")}, or a member can request closure after ${timeToText(anchorExpiry)}.`;
+  }
+  if (main.pending?.length || channel?.pending?.length) {
+    return `If transfers stay pending, ${command("relay", " --once")} delivers them or says why it cannot.`;
+  }
+  return undefined;
+}
+
+function openSteps(view: ChannelView, command: (verb: string, flags?: string) => string) {
+  const { summary, outage, name } = view;
+  const { record, unclaimed } = summary;
+
+  const steps = outage === undefined ? [] : [outageStep(outage, name)];
+  const relaying = relayStep(view, command);
+  if (relaying !== undefined) steps.push(relaying);
+
   if (unclaimed.length > 0) {
     steps.push(`The operator of each unclaimed validator must run ${command("join", " --invitation FILE")}.`);
   }
   if (record.closeVotes.length > 0) {
     steps.push(`The channel closes when every member has run ${command("close")}.`);
   }
+
   if (steps.length === 0 && channelRole(record, summary.me) === "member" && record.currencies.length > 0) {
     steps.push(`Move money with ${command("deposit", " AMOUNT")} and ${command("withdraw", " AMOUNT")}.`);
   }
@@ -222,7 +232,12 @@ export function channelJson({ summary, absent }: ChannelView): Row {
   });
   return {
     id: idToText("chan", id),
-    ...{ name, status, anchorTimeout, anchorExpiry, closesAt, closure },
+    name,
+    status,
+    anchorTimeout,
+    anchorExpiry,
+    closesAt,
+    closure,
     arbiter: idToText("acct", record.arbiter),
     accounts: accounts.map((it) => ({ ...withAccount(it), proposal: it.proposal?.map(withAccount) })),
     notJoined: absent,

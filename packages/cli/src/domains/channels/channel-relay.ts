@@ -130,13 +130,16 @@ async function relayUntilStopped(
 async function relay(main: Invocation, channel: Invocation, name: string, flags: RelayFlags): Promise<void> {
   const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(MINUTE));
   const port = flags.metricsPort && parseInteger("--metrics-port", flags.metricsPort, 1, PORT_MAX);
+
   // Nobody is there to type a passphrase later.
   await main.client.signer();
   await channel.client.signer();
+
   const clients = { main: main.client, channel: channel.client };
   const relayer = Relayer.connect(clients, savedChannelId(main.session, name), { claims: true });
   const log = new RelayLog(main);
   if (flags.once) return await relayOnce(relayer, log);
+
   if (flags.channelApiKeyFile === undefined) {
     log.line(
       "warn",
@@ -144,6 +147,7 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
       "pass --channel-api-key-file, so that balances can be claimed after a closure",
     );
   }
+
   const metrics = new RelayMetrics(name);
   const stopMetrics = port ? await metrics.serve(flags.metricsHost, port) : undefined;
   log.line(
@@ -162,6 +166,7 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
   } finally {
     stopMetrics?.();
   }
+
   const isStopped = main.client.signal.aborted;
   log.line("info", undefined, isStopped ? "stopped" : "the channel is closed, and nothing is left to relay");
 }

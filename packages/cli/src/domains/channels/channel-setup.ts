@@ -108,18 +108,17 @@ async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Pr
   if (flags.module !== undefined) {
     throw usageError("--module belongs to the invitation", "Pass it later, together with --invitation.");
   }
+
   const saved = savedGenesis(cli.session, name);
   const node = new ChannelNode(cli.session, name);
-  if (
-    saved &&
-    node.isPrepared &&
-    (await isRetiredChannelKey(cli.client, saved.id, await readPublicKey(node.keyFile)))
-  ) {
+  const hasNodeKey = saved !== undefined && node.isPrepared;
+  if (hasNodeKey && (await isRetiredChannelKey(cli.client, saved.id, await readPublicKey(node.keyFile)))) {
     throw usageError(
       `you were removed from ${name}, and your node's key cannot be used again`,
       `Stop the node, run \`touchmark node recover key --channel ${name}\`, and repeat this command.`,
     );
   }
+
   const { request, json } = await makeRequest(cli, name, flags);
   const file = flags.out ?? channelFileName("request", request);
   writeJson(file, json);
@@ -179,20 +178,25 @@ async function acceptInvitation(
       "Check the name and the file.",
     );
   }
+
   const saved = savedGenesis(session, name);
   if (saved !== undefined && !equalBytes(saved.id, genesis.id)) throw nameTaken(session, name);
-  if (flags.host !== undefined || flags.portBase !== undefined || flags.role !== undefined) {
+  const hasRequestFlags =
+    flags.host !== undefined || flags.portBase !== undefined || flags.role !== undefined;
+  if (hasRequestFlags) {
     throw usageError(
       "--host, --port-base and --role belong to the request",
       "Omit them, or omit --invitation.",
     );
   }
+
   const modules = modulesForJoin(session, name, genesis.terms.modules, flags.module ?? []);
   if (flags.api !== undefined) {
     const { message, fields } = await joinAsGuest(cli, genesis, flags.api);
     await saveChannelModules(session, name, modules);
     return cli.done({ message, fields, next: [`inbox --channel ${name}`] });
   }
+
   const node = new ChannelNode(session, name);
   if (!existsSync(node.keyFile)) {
     throw usageError(
@@ -200,8 +204,10 @@ async function acceptInvitation(
       `A member first runs \`touchmark channel join ${name}\`. A guest passes the URL of a member's node with --api.`,
     );
   }
+
   const { message, fields, record } = await joinAsMember(cli, invitation, false);
   await saveChannelModules(session, name, modules);
+
   const me = await client.me();
   const key = await readPublicKey(node.keyFile);
   const isReplacement = record.members.some(

@@ -29,9 +29,12 @@ async function list(cli: Invocation, { all }: ReadFlags): Promise<void> {
   const listed = await listChannels(client, (it) => all === true || channelRole(it, me) !== undefined);
   const saved = session.channels.names.map((name) => ({ name, id: savedChannelId(session, name) }));
   const savedIds = new Set(saved.map((it) => bytesToKey(it.id)));
-  const others = listed.filter((it) => !savedIds.has(bytesToKey(it.id)));
+  const unsaved = listed
+    .filter((it) => !savedIds.has(bytesToKey(it.id)))
+    .map((it) => ({ id: it.id, name: it.record.name }));
+
   const rows: Row[] = [];
-  for (const { id, name } of [...saved, ...others.map((it) => ({ id: it.id, name: it.record.name }))]) {
+  for (const { id, name } of [...saved, ...unsaved]) {
     const record = await client.get(channels, id);
     const members = await Promise.all(
       (record?.members ?? []).map((it) => participantName(client, it.account)),
@@ -45,6 +48,7 @@ async function list(cli: Invocation, { all }: ReadFlags): Promise<void> {
       saved: savedIds.has(bytesToKey(id)),
     });
   }
+
   const none = all ? "No channels are registered." : "You have no channels. --all lists those of others.";
   out.list(["name", "id", "status", "members", "you", "saved"], rows, none);
   suggestKey(cli, "your part in each channel");

@@ -71,7 +71,12 @@ function disclosureJson(disclosure: VerifiedDisclosure, report: DisclosureReport
   const { result, reasons, warnings, sections, notChecked } = report;
   return {
     disclosure: idToText("dscl", id),
-    ...{ kind: subject.kind, result, reasons, warnings, height, time },
+    kind: subject.kind,
+    result,
+    reasons,
+    warnings,
+    height,
+    time,
     channel: { id: idToText("chan", channel.id), name: channel.name, status: channel.status },
     vouchers: vouchers.map((it) => ({ ...it, account: idToText("acct", it.account) })),
     hasEvidence: choices !== undefined,

@@ -53,14 +53,17 @@ export const addCommands = taskCommand(downloadFile, {
   async run(cli, entries, flags: DownloadFlags) {
     const { client } = cli;
     const { saveCiphertext, saveKey } = flags;
+
     // A public file needs no registered key, so the task's own field cannot look it up.
     const licensee = await cli.reader();
     const id = await resolveFile(client, { text: `${entries["file"]}`, isKit: flags.kit, licensee });
     const out = flags.out ?? (await defaultFileName(client, id));
+
     // The designer chooses the default name, so it must never replace a file.
     checkDestination("--out", out, { mayExist: flags.out !== undefined });
     checkDestination("--save-ciphertext", saveCiphertext, { mayExist: true });
     checkDestination("--save-key", saveKey, { mayExist: false });
+
     const saveTo = (path: string) => (bytes: AsyncIterable<Uint8Array>) => {
       client.stopDryRunBefore(`write ${path}`);
       return saveStream(path, bytes);
@@ -71,14 +74,17 @@ export const addCommands = taskCommand(downloadFile, {
       save: saveTo(out),
       saveCiphertext: saveCiphertext === undefined ? undefined : saveTo(saveCiphertext),
     };
+
     // Every task needs a key. A reader without one can still fetch a public file, because that signs nothing.
     const { record, request, key } = cli.hasKey
       ? (await performTask(client, downloadFile, entries, { file: id, kit: false, destination })).result
       : await fetchFile(client, { ...destination, file: id });
+
     if (key === undefined && (saveKey ?? saveCiphertext) !== undefined) {
       cli.warn("the file is public, so it has no key or ciphertext to save");
     }
     if (key !== undefined && saveKey !== undefined) await addEncryptionKey(saveKey, key);
+
     cli.done({
       message: `Saved ${out}. It matches the digest on the ledger.`,
       fields: {

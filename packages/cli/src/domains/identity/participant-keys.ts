@@ -59,19 +59,23 @@ const rotateKeyCommand = taskCommand(rotateKey, {
         "Name the new key with --key NAME.",
       );
     }
+
     const pending = flags.key ?? `${name}.new`;
     const signer = await openOrCreateKey(cli, pending, flags);
     const { report } = await performTask(client, rotateKey, entries, { signer });
+
     // The task signs nothing if an interrupted command has already replaced the key on the ledger.
     client.stopDryRunBefore("finish the replacement of the key");
     const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
     if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
-    if (isRecovery) cli.warn(`To see those debts, run: ${listDebtsLine(cli, flags.key ?? name)}`);
-    warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
+
+    const newName = flags.key ?? name;
+    if (isRecovery) cli.warn(`To see those debts, run: ${listDebtsLine(cli, newName)}`);
+    warnOfOtherChains(cli, kept ?? name, newName);
     cli.done({
       message: report.message,
-      fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
-      next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
+      fields: { key: newName, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
+      next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${newName}`),
     });
   },
 });

@@ -91,8 +91,10 @@ const signUpCommand = command("participant sign-up", {
   const profile = profileOf(flags);
   const { key = keyNameOf(flags.name) } = flags;
   await checkSignUp(client, profile);
+
   const registrar = flags.registrar === undefined ? undefined : await cli.participant(flags.registrar);
   const server = await chooseRegistrarServer(client, profile.business ? "business" : "customer", registrar);
+
   const sent = await sentCodeOf(cli, server, flags);
   const sender = await participantName(client, server.participant);
   const code = flags.code ?? (await cli.session.io.promptHidden(`Code sent to ${sent.email} by ${sender}: `));
@@ -102,16 +104,19 @@ const signUpCommand = command("participant sign-up", {
     return cli.done({ message, fields: { ticket } });
   }
   const confirmation = await confirmEmail(client, server, sent, code);
+
   const signer = await openOrCreateKey(cli, key, flags);
   const recoveryCode = newRecoveryCode();
   // Shown first, because the account can exist even if the command fails.
   client.warn(`Write down your recovery code, and do not email it: ${recoveryCode}`);
   if (profile.business) client.warn(BUSINESS_CODE_ADVICE);
+
   const account = await signUp(client, { ...profile, server, confirmation, signer, recoveryCode });
   cli.session.readAccess.prefer(key);
   if (account !== undefined) {
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
   }
+
   const outcome =
     account === undefined
       ? `${sender} has your application, and will answer by email.`

@@ -49,22 +49,20 @@ export const addBalanceCommand = command("pay balance [account]", {
   if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
   session.readAccess.prefer(name);
   const account = await resolveAccount(session, name);
+
   const list = () =>
     allItems((after) => session.api.balances(account, { ...asOf(height), ...(after && { after }) }));
   const light = await lightAsOf(session, height);
   const items = light === undefined ? await list() : await proveBalances(light, account);
+
   const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
   const owned = rows.map((it) => ({
     account: idToText("acct", account),
     ...it,
     isProven: light !== undefined,
   }));
-  const columns = [
-    "currency",
-    "free",
-    "held",
-    ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
-  ];
+  const showsFrozen = session.isCsv || items.some((it) => it.balance.frozen);
+  const columns = ["currency", "free", "held", ...(showsFrozen ? ["frozen"] : [])];
   session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
   printVerification(session, light, height);
 });

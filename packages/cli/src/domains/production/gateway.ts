@@ -69,9 +69,11 @@ async function run(cli: Invocation, flags: GatewayFlags): Promise<void> {
   ignoreHangUp(session);
   const { readGatewayConfig, readBufferStatus, runGateway } = await loadPackage();
   const config = await readGatewayConfig(flags.config, await readText(session.io, flags.config));
+
   // Keys are unlocked at the start, because nobody is there to type a passphrase later.
   const key = await client.signer();
   const meterKeys = await unlockMeterKeys(cli, config);
+
   if (flags.check) {
     const inputs = config.inputs.map(({ name, input }) => `${name}: ${input.source}`);
     return cli.done({
@@ -79,6 +81,7 @@ async function run(cli: Invocation, flags: GatewayFlags): Promise<void> {
       fields: { inputs, buffer: config.buffer.directory },
     });
   }
+
   const { apis, trusted, crypto, timeoutMs } = client.options;
   await runService(session, [client], async (signal) => {
     const result = await runGateway({
@@ -128,12 +131,12 @@ function reportDone(
 async function showStatus(session: Session, flags: GatewayFlags): Promise<void> {
   const { out, isJson } = session;
   const buffer = await bufferOf(session, flags);
-  const { bytes, next, problems, refused, malformed, ...counts } = (await loadPackage()).readBufferStatus(
-    buffer,
-  );
+  const { readBufferStatus } = await loadPackage();
+  const { bytes, next, problems, refused, malformed, ...counts } = readBufferStatus(buffer);
   const entries = malformed.map((it) => ({ ...it, time: timeToText(it.time), data: Buffer.from(it.data) }));
+
   if (isJson) {
-    const encoded = entries.map(({ data, ...it }) => ({ ...it, base64: data.toString("base64") }));
+    const encoded = entries.map(({ data, ...entry }) => ({ ...entry, base64: data.toString("base64") }));
     return out.record({
       ...counts,
       bytes,
@@ -144,6 +147,7 @@ async function showStatus(session: Session, flags: GatewayFlags): Promise<void> 
       malformed: encoded,
     });
   }
+
   out.record({
     ...counts,
     refused: refused.length,
@@ -152,6 +156,7 @@ async function showStatus(session: Session, flags: GatewayFlags): Promise<void> 
     next: next && `event ${next.event}, ${next.description}`,
     problems: problems.length > 0 ? problems : undefined,
   });
+
   for (const { event, time, description, reason } of refused) {
     out.note("", `Refused event ${event}: ${description}, ${time}`, `  ${reason}`);
   }

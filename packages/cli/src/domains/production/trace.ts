@@ -180,22 +180,35 @@ function treeLines(
   const byId = new Map(nodes.map((it) => [it.id, it]));
   const lines: string[] = [];
   const shown = new Set<string>();
+
   const add = (id: string | undefined, lead: string, indent: string): void => {
     const node = byId.get(id ?? "");
     const isRepeated = node !== undefined && shown.has(node.id);
-    lines.push(words(lead, node ? nodeText(node) : id && shortIdText(id), isRepeated ? "(see above)" : ""));
+    const text = node ? nodeText(node) : id && shortIdText(id);
+    lines.push(words(lead, text, isRepeated ? "(see above)" : ""));
     if (node === undefined || isRepeated) return;
+
     shown.add(node.id);
     const { edges, hasMore } = node;
     lines.push(...noteLines(node, indent));
     for (const [at, edge] of edges.entries()) {
-      const [branch, trunk] = at === edges.length - 1 && !hasMore ? ["└─ ", "   "] : ["├─ ", "│  "];
+      const isLast = at === edges.length - 1 && !hasMore;
+      const branch = isLast ? "└─ " : "├─ ";
+      const trunk = isLast ? "   " : "│  ";
       add(edge.record, indent + branch + edgeText(edge, direction), indent + trunk);
     }
     if (hasMore) lines.push(`${indent}└─ Raise --limit to see more.`);
   };
+
   for (const root of roots) add(root, "", "");
   return lines;
+}
+
+function printEdgesAsCsv({ out }: Invocation, nodes: readonly NamedNode[]): void {
+  const rows = nodes.flatMap(({ id, product, name, edges }) =>
+    edges.map((edge) => ({ id, product, name, ...edge })),
+  );
+  out.list(["id", "product", "name", "kind", "quantity", "unit", "record", "partnerName"], rows, "");
 }
 
 async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Promise<void> {
@@ -207,6 +220,7 @@ async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Pro
     isSingleLot: flags.singleLot,
     limit: parseLimit(flags.limit, EDGES_MAX),
   });
+
   const { roots, gaps } = trace;
   const isComplete = gaps.length === 0;
   const customers = trace.customers?.map(({ customer, ...rest }) => ({
@@ -214,21 +228,22 @@ async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Pro
     name: customer.name,
     ...rest,
   }));
+
   const nodes = await nameNodes(cli, trace);
   const [item] = trace.item ? await nameSerials(client, [trace.item]) : [];
   const summary = item && `${item.serial} (${item.item}): ${describeSerialStatus(item)}`;
   if (summary !== undefined) out.note(summary);
-  if (session.isJson) out.record({ summary, direction, roots, nodes, customers, gaps, isComplete });
-  else if (session.isCsv) {
-    const rows = nodes.flatMap(({ id, product, name, edges }) =>
-      edges.map((edge) => ({ id, product, name, ...edge })),
-    );
-    out.list(["id", "product", "name", "kind", "quantity", "unit", "record", "partnerName"], rows, "");
+
+  if (session.isJson) {
+    out.record({ summary, direction, roots, nodes, customers, gaps, isComplete });
+  } else if (session.isCsv) {
+    printEdgesAsCsv(cli, nodes);
   } else {
     for (const line of treeLines(roots, nodes, direction)) out.note(line);
     if (trace.customers?.length) out.note(isComplete ? "Customers:" : "Some of the customers:");
     for (const it of trace.customers ?? []) out.note(`  ${it.customer.name}: ${describeCustomerGoods(it)}`);
   }
-  for (const it of gaps) client.warn(`The trace is incomplete. ${CHAIN_GAPS[it]}`);
+
+  for (const gap of gaps) client.warn(`The trace is incomplete. ${CHAIN_GAPS[gap]}`);
   out.unproven();
 }

@@ -106,16 +106,19 @@ export async function gtinText(client: TaskClient, unit: Id<"unit">): Promise<st
   return found && `(01) ${found.gtin} (21) ${found.serial}`;
 }
 
+/** A node that fails now must not hide the result. */
+function orElse(text: Promise<string>, fallback: string): Promise<string> {
+  return text.catch((error: unknown) => {
+    if (error instanceof ApiError || error instanceof ClientError) return fallback;
+    throw error;
+  });
+}
+
 /** Names the maker, because a serial number is unique only per maker. */
 async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity): Promise<Row> {
   if (unit === undefined || unitRecord === undefined) return {};
   const { serial, version, maker, status } = unitRecord;
-  // A node that fails now must not hide the result.
-  const orElse = (text: Promise<string>, fallback: string) =>
-    text.catch((error: unknown) => {
-      if (error instanceof ApiError || error instanceof ClientError) return fallback;
-      throw error;
-    });
+
   const faults = await orElse(
     unlessRestricted(unitRecord, readUnitUsage(client, unit)).then((usage) =>
       (usage?.faults ?? []).map((it) => FAULT_TEXT[it]).join(", "),
@@ -130,6 +133,7 @@ async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity
     gtinText(client, unit).then((it) => it ?? ""),
     "unknown, because the node did not prove it",
   );
+
   return {
     serial,
     ...(gtin !== "" && { gtin }),
@@ -250,45 +254,37 @@ function adviceOf({ code, isClientOutdated }: Authenticity["reasons"][number]): 
   return isClientOutdated ? OUTDATED_ADVICE : ADVICE[code];
 }
 
+function notGenuineError(message: string, advice: string): CliError {
+  return new CliError("NOT_GENUINE", EXIT.notGenuine, message, advice);
+}
+
 /** Gives the command a non-zero exit code unless the result is genuine, and any chip check shows the item. */
 export function requireGenuine(authenticity: Authenticity): void {
   const { result, reasons, challenge, furtherSeal } = authenticity;
-  if (result === "genuine" && challenge !== undefined && furtherSeal !== undefined) {
-    throw new CliError(
-      "NOT_GENUINE",
-      EXIT.notGenuine,
-      "this seal does not identify the unit",
-      describeFurtherSeal(furtherSeal),
-    );
+  if (result === "genuine") {
+    if (challenge === undefined || furtherSeal === undefined) return;
+    throw notGenuineError("this seal does not identify the unit", describeFurtherSeal(furtherSeal));
   }
-  if (result === "genuine") return;
+
   if (result === "recalled") {
-    throw new CliError(
-      "NOT_GENUINE",
-      EXIT.notGenuine,
+    throw notGenuineError(
       "the unit is recalled, or contains a recalled part",
       "Follow the recall's instructions. The owner can ask for a refund with `touchmark service recall request RECALL`.",
     );
   }
   if (result === "quality warning") {
-    throw new CliError(
-      "NOT_GENUINE",
-      EXIT.notGenuine,
+    throw notGenuineError(
       "the item has a quality warning",
       "Ask the seller or the maker whether it is fit for use.",
     );
   }
   if (isOnlyUnavailable(authenticity)) {
-    throw new CliError(
-      "NOT_GENUINE",
-      EXIT.notGenuine,
-      "the unit's records are unavailable",
-      "Choose another node with --node URL.",
-    );
+    throw notGenuineError("the unit's records are unavailable", "Choose another node with --node URL.");
   }
+
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => adviceOf(it) ?? []) : [];
   const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
   const message = isOnlyUnsealed(authenticity) ? "the unit has no seal" : `the result is "${result}"`;
-  throw new CliError("NOT_GENUINE", EXIT.notGenuine, message, advice);
+  throw notGenuineError(message, advice);
 }

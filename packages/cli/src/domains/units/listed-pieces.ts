@@ -49,28 +49,35 @@ export async function listPieces(cli: Invocation, filter: Filter, limit: number)
   const { client } = cli;
   const { role, status = "LIVE", since, until } = filter;
   const pieces: ReturnType<typeof listedPiece>[] = [];
+
   // A caller without a registered key has no goods.
   const owner = await client.me().catch(() => undefined);
   if (owner === undefined || role === "offer" || status !== "LIVE") return { pieces };
+
   const verdicts = new Map<string, string>();
   const withoutIndex = (error: unknown): undefined => {
     if (!(error instanceof ApiError)) throw error;
     cli.warn(`The serial numbers of your batches are missing: ${error.message}`);
   };
-  let [, start = "0", after] = PIECES_CURSOR.exec(filter.after ?? "") ?? [];
+
+  const cursor = PIECES_CURSOR.exec(filter.after ?? "");
+  let start = Number(cursor?.[1] ?? "0");
+  let after = cursor?.[2];
   do {
     const query = { owner, since, until, after, limit: SEARCH_PAGE_MAX };
     const page = await withinRateLimit(() => client.api.call(listSerialStock, query)).catch(withoutIndex);
-    for (const [at, it] of (page?.items ?? []).entries()) {
-      if (at < Number(start) || it.position === undefined || it.batch === undefined) continue;
-      const verdict = verdicts.get(it.record) ?? (await client.get(batches, it.batch))?.verdict ?? "NONE";
-      verdicts.set(it.record, verdict);
-      const piece = listedPiece(it, owner, verdict);
+    for (const [at, item] of (page?.items ?? []).entries()) {
+      if (at < start || item.position === undefined || item.batch === undefined) continue;
+      const verdict = verdicts.get(item.record) ?? (await client.get(batches, item.batch))?.verdict ?? "NONE";
+      verdicts.set(item.record, verdict);
+
+      const piece = listedPiece(item, owner, verdict);
       if (!matches(piece, filter)) continue;
       if (pieces.length === limit) return { pieces, next: `pieces:${at}:${after ?? ""}` };
       pieces.push(piece);
     }
-    [start, after] = ["0", page?.next];
+    start = 0;
+    after = page?.next;
   } while (after !== undefined);
   return { pieces };
 }

@@ -34,10 +34,9 @@ interface Branch {
 function treeLines({ text, branches = [] }: Branch): readonly string[] {
   const below = branches.flatMap((branch, at) => {
     const isLast = at === branches.length - 1;
-    return treeLines(branch).map((line, i) => {
-      const stem = i === 0 ? (isLast ? "└─ " : "├─ ") : isLast ? "   " : "│  ";
-      return `${stem}${line}`;
-    });
+    const fork = isLast ? "└─ " : "├─ ";
+    const trunk = isLast ? "   " : "│  ";
+    return treeLines(branch).map((line, i) => `${i === 0 ? fork : trunk}${line}`);
   });
   return [text, ...below];
 }
@@ -137,17 +136,20 @@ export class ThreadFormatter {
     const jobRecord = (await unlessRestricted(unit, this.light.read(publicJobs, job)))?.value;
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord?.machine && (await this.light.read(publicMachines, jobRecord.machine)).value;
+
+    const listedAuthors = design?.status === "UNLISTED" ? [] : (design?.confirmedAuthors ?? []);
     const authors: string[] = [];
-    for (const it of design?.status === "UNLISTED" ? [] : (design?.confirmedAuthors ?? [])) {
-      authors.push(await passportName(this.client, it));
-    }
+    for (const author of listedAuthors) authors.push(await passportName(this.client, author));
     const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
+
     const parents: Branch[] = [];
-    for (const it of design?.parents ?? []) {
-      parents.push({ text: `remix of ${await this.designOf(it.version)}` });
+    for (const parent of design?.parents ?? []) {
+      parents.push({ text: `remix of ${await this.designOf(parent.version)}` });
     }
+
     const materials: Branch[] = [];
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
+
     const isDeclared = jobRecord !== undefined && jobRecord.machine === undefined;
     const declaration = isDeclared ? ", by its own declaration, without machine records" : "";
     const equipment = machine === undefined ? declaration : ` on ${machine.model} (${machine.serial})`;

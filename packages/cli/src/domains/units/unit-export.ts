@@ -110,13 +110,16 @@ const exportCommand = command("unit export <unit>", {
     );
   }
   checkBaseUrl(flags.url);
+
   const { id } = await findUnit(cli, name, flags);
   const exporter = flags.format === "untp" ? exportUntp : exportAas;
   const { passport, text, extension, fields } = await exporter(cli, id, flags);
   const { warningCodes } = await loadStandards();
+
   const { serial } = passport.product.unit;
   const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
   saveOutput(file, text);
+
   const { url = cli.client.api.url } = flags;
   if (isLoopbackUrl(url)) {
     cli.warn(

@@ -116,15 +116,18 @@ async function unitFields(
   const results = unit.isVerdictStated ? await findConfidentialResults(client, id) : undefined;
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
+
   const parts = await describeParts(client, id, unit);
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
   const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
   const batch = unit.batch && (await client.get(batches, unit.batch));
+
   const { offer, parent, bestBefore, order, kit, job } = unit;
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
+
   return {
     ...leadingFields({
       serial: unit.serial,
@@ -167,11 +170,14 @@ const showCommand = command("unit show <unit>", {
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
   const item = await showBatchItem(cli, text, flags);
   if (item !== undefined) return item.checked.length === 0 ? requireGenuine(item) : undefined;
+
   const { id, record } = await findUnit(cli, text, flags);
   const full = await cli.client.get(units, id).catch(ignoreDenial);
   const details = full ? undefined : await unlessRestricted(record, cli.client.get(unitDetails, id));
   const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
   const { height } = authenticity;
+  const privateRecord = full ?? details;
+
   if (cli.session.isJson) {
     return cli.out.record({
       authenticity: authenticityJson(authenticity),
@@ -184,18 +190,22 @@ const showCommand = command("unit show <unit>", {
         (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
     });
   }
+
   const found = flags.maker === undefined ? await findSerials(cli.client, text) : undefined;
   const own = found?.items.find((it) => it.record === idToText("unit", id));
-  const fields = await unitFields(cli, id, full ?? details ?? record, await describeStock(cli.client, own));
+  const stock = await describeStock(cli.client, own);
+  const fields = await unitFields(cli, id, privateRecord ?? record, stock);
   cli.out.note(...authenticityLines(authenticity));
   cli.out.record(fields);
-  const process = (full ?? details) ? await unitProcessLines(cli.client, id) : [];
+
+  const process = privateRecord ? await unitProcessLines(cli.client, id) : [];
   if (process.length > 0) cli.out.note("Process", ...process.map((it) => `  ${it}`));
+
   if (full === undefined) {
     cli.out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   }
   cli.out.verification(true);
-  if (full ?? details) cli.hint(`unit thread ${idToText("unit", id)}`);
+  if (privateRecord) cli.hint(`unit thread ${idToText("unit", id)}`);
 });
 
 const verifyCommand = command("unit verify <unit>", {
