@@ -34,7 +34,8 @@ const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
 function termsOf({ lateInterest: { bpsPerYear, capBps } }: Invoice): string {
   const payment = "Payable on the Touchmark ledger, which debits any unpaid amount on the due date.";
   if (bpsPerYear === 0 || capBps === 0) return payment;
-  const [rate, cap] = [bpsPerYear, capBps].map((it) => formatDecimal(it, BPS_DECIMALS));
+  const rate = formatDecimal(bpsPerYear, BPS_DECIMALS);
+  const cap = formatDecimal(capBps, BPS_DECIMALS);
   return `${payment} Late interest is ${rate}% a year, up to ${cap}% of the overdue amount, and is not included.`;
 }
 

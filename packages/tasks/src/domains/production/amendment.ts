@@ -132,7 +132,6 @@ async function addableOf(
     ? (await client.require(lots, batch)).registeredAt
     : (await getIfReadable(client, jobPeriods, job))?.to;
   const applies = (it: Lot) => ADDABLE.includes(it.status) && it.registeredAt < (madeAt ?? client.now());
-
   const held = await undeliveredLots(client, wanted, applies);
 
   // The ledger's refusal says why the named lot does not count.

@@ -123,14 +123,9 @@ function uncalibratedError(named: Id<"mach"> | undefined, first: Id<"mach"> | un
       ? "you have no active, calibrated instrument"
       : "the instrument is not active and calibrated";
   if (first === undefined) {
-    return new InputError(
-      problem,
-      "Register an instrument, and have an auditor calibrate it.",
-      "NOT_CALIBRATED",
-      {
-        fix: suggest("production.machine.create", undefined, { type: "instrument" }),
-      },
-    );
+    const advice = "Register an instrument, and have an auditor calibrate it.";
+    const fix = suggest("production.machine.create", undefined, { type: "instrument" });
+    return new InputError(problem, advice, "NOT_CALIBRATED", { fix });
   }
   return new InputError(problem, "Ask an accredited auditor to calibrate it.", "NOT_CALIBRATED", {
     fix: { ...suggest("production.machine.calibrate", idToText("mach", first)), by: "an auditor" },

@@ -72,7 +72,7 @@ function allocate(
 /** Lines with the same name and unit are one shortage. */
 function describeShortages(
   lines: readonly NamedLine[],
-  short: readonly { readonly line: NamedLine; readonly filled: ReturnType<Target> }[],
+  short: readonly { readonly line: NamedLine; readonly filled: bigint }[],
   needed: Target,
 ): string {
   const shortages = new Map<string, string>();

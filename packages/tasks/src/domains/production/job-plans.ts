@@ -287,7 +287,6 @@ async function planWithoutOrder(
   );
 
   const kit = kind === "stock" ? await findLiveKit(client, id, settingsDigest) : undefined;
-
   const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
   const { licence, takesLicence } = await chooseLicence(
     client,

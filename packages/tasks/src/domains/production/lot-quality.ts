@@ -15,6 +15,7 @@ import {
 import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
 import { measurementField } from "../../fields/production.ts";
+import type { Found } from "../../records/names.ts";
 import { namedLots, resolveAnyLot } from "../../records/production-names.ts";
 import { waitForSpread } from "../../records/recall-spread.ts";
 import { WITHDRAWAL_NOTE, withdrawalProposal } from "../../records/warnings.ts";
@@ -174,13 +175,9 @@ export const inspectLot = task({
         ? preferFailed(client, input.lot, reworkedFailures)
         : unmarkedFirst(client, input.lot);
     // QU-3: goods with a decision share their labels with no others.
-    const ids = await separateShare(
-      client,
-      run,
-      input,
-      findStock,
-      async (lot) => sharesLabels(lot.record) && (await reworkedOf(lot.id)).length > 0,
-    );
+    const mustSplit = async ({ id, record }: Found<"lot", Lot>) =>
+      sharesLabels(record) && (await reworkedOf(id)).length > 0;
+    const ids = await separateShare(client, run, input, findStock, mustSplit);
 
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       if (verdict === "FAIL") await confirmFailure(client, ids);

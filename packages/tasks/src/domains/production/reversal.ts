@@ -153,7 +153,8 @@ async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, p
       : sharesOf(consumed, portions, remaining);
     for (const [at, share] of shares.entries()) if (share > 0) returned[at]?.push({ lot, quantity: share });
     const quantity = shares.reduce((sum: number, it) => sum + it, 0);
-    const [unused, recorded] = [quantity, consumed].map((it) => formatMeasurement(it, unit));
+    const unused = formatMeasurement(quantity, unit);
+    const recorded = formatMeasurement(consumed, unit);
     const value =
       quantity > 0
         ? `${unused} of ${recorded} was not used, and returns to stock`

@@ -379,8 +379,8 @@ export async function receiveBack(client: TaskClient, run: Run, reference: strin
     ? [await makeProcessedBatch(client, run, goods, processing)]
     : goods.map((it) => it.lot);
   const isExpected = input.isReversal === true || subcontractOf(delivery.note) !== undefined;
-  let isReleased = processing !== undefined;
-  if (!isReleased && isExpected && lots.length > 0) isReleased = await release(client, run, lots);
+  const needsRelease = processing === undefined && isExpected && lots.length > 0;
+  const isReleased = needsRelease ? await release(client, run, lots) : processing !== undefined;
 
   // This step is the last, because staff may need an approval for it.
   if (scrapped.length > 0) {

@@ -181,7 +181,8 @@ export function packBySize(goods: readonly Goods[], perPallet: Measurement, perC
       checkPackageCounts(pallets.length, caseCount);
       for (const it of perCase ? divide(goods, pallet.contents, perCase) : []) {
         cases.push(it);
-        checkPackageCounts(pallets.length, ++caseCount);
+        caseCount += 1;
+        checkPackageCounts(pallets.length, caseCount);
       }
     }
   }

@@ -428,7 +428,7 @@ class Picker {
 }
 
 /** Among equally old goods, a lot of the right size needs no split. It is often that of a reversed despatch. */
-function inPickingOrder(found: Awaited<ReturnType<typeof findOpenLots>>, wanted: number) {
+function inPickingOrder(found: readonly Found<"lot", Lot>[], wanted: number) {
   const fits = (lot: Lot) => Number(lot.left === wanted);
   return found.toSorted(
     ({ record: a }, { record: b }) =>

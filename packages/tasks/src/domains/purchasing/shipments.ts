@@ -40,6 +40,7 @@ import { moneyLine } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { termsDigest } from "../../runtime/terms.ts";
 import { readReceiptTerms } from "../../shared/purchasing/asking-price.ts";
+import type { ExpectedLine } from "../../shared/purchasing/expected-lines.ts";
 import { contentsOf } from "../../shared/purchasing/packing-list.ts";
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
@@ -349,7 +350,7 @@ async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shi
 async function inSendersTerms(
   client: TaskClient,
   { goods }: Packing,
-  expected: ReturnType<typeof expectedInShipment>,
+  expected: readonly ExpectedLine[],
   text: string,
 ) {
   const [, name, amount] = /^(?!https?:|\d{18})(.+)(=.+)$/s.exec(text) ?? [];
@@ -376,8 +377,8 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
   const found = differencesOf(packing, await findingsOf(client, input, shipment, packing));
 
   const { lines, accepted } = acceptedItems(shipment, packing, found);
-
   const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);
+
   const checkWarnings = async () => {
     requireNoObjections(input, terms.objections);
     return await acknowledgeItems(client, input, shipment, accepted);

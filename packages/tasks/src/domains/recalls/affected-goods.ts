@@ -298,6 +298,25 @@ function recallSteps(plan: Plan): readonly (readonly RecallSource[])[] {
   ];
 }
 
+async function confirmRecalls(
+  client: TaskClient,
+  plan: Plan,
+  sources: readonly RecallSource[],
+  { reason, unproven }: { readonly reason: string; readonly unproven?: boolean | undefined },
+): Promise<void> {
+  await client.confirm({
+    title: `Open ${counted(sources.length, "recall")}`,
+    lines: [{ label: "Recalls", value: await describeSources(client, sources) }],
+    notes: [
+      ...(await duplicateNotes(client, sources)),
+      ...plan.notes,
+      OWN_STOCK_NOTE,
+      unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
+      `Your name and the reason are public. Every affected passport will say: ${reason}`,
+    ],
+  });
+}
+
 /** Unlike a quarantine, a wrong recall is public and reaches customers. */
 async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Plan): Promise<void> {
   const unproven = await withoutProof(client, chain, ids);
@@ -365,24 +384,11 @@ export const recallAffected = task({
 
     const steps = recallSteps(plan);
     const all = steps.flat();
-    const confirm = async () => {
-      await client.confirm({
-        title: `Open ${counted(all.length, "recall")}`,
-        lines: [{ label: "Recalls", value: await describeSources(client, all) }],
-        notes: [
-          ...(await duplicateNotes(client, all)),
-          ...plan.notes,
-          OWN_STOCK_NOTE,
-          input.unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
-          `Your name and the reason are public. Every affected passport will say: ${reason}`,
-        ],
-      });
-    };
 
     const opened: Id<"rcll">[] = [];
     const openStep = async (at: number, sources: readonly RecallSource[]) => {
       const receipt = await run.submit(`recalls ${at}`, async () => {
-        if (at === 0) await confirm();
+        if (at === 0) await confirmRecalls(client, plan, all, input);
         return sources.map((source) =>
           op("recall.open", { source, reason, notice: undefined, certificates: [] }),
         );

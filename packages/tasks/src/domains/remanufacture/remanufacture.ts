@@ -115,13 +115,6 @@ async function warrantyLines(client: TaskClient, terms: WarrantyTerms): Promise<
   ];
 }
 
-function yieldAdvice(shares: Awaited<ReturnType<typeof recyclableMaterial>>): string {
-  if (shares.length === 0) return "It has no recorded material, so it yields nothing.";
-
-  const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
-  return `It can yield at most: ${limits}`;
-}
-
 /** The caller's licence for the version that has quota left and the lowest royalty. */
 async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   const me = await client.me();
@@ -271,6 +264,13 @@ export async function recyclableMaterial(
 ): Promise<readonly MaterialQuantity[]> {
   await client.require(units, unit);
   return ((await client.get(unitMaterials, unit)) ?? []).filter((it) => it.quantity > 0);
+}
+
+function yieldAdvice(shares: readonly MaterialQuantity[]): string {
+  if (shares.length === 0) return "It has no recorded material, so it yields nothing.";
+
+  const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
+  return `It can yield at most: ${limits}`;
 }
 
 export const recycleUnit = task({

@@ -26,7 +26,8 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
 ): Promise<Found<Kind, V>> {
   if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
 
-  const related = await casesOfUnit(client, await findMine(client, entity, () => true), text, unitsOf);
+  const mine = await findMine(client, entity, () => true);
+  const related = await casesOfUnit(client, mine, text, unitsOf);
 
   const all: Found<Kind, V>[] = [];
   for (const it of related) if (await fits(it.record, it.id)) all.push(it);
