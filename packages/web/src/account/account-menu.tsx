@@ -76,14 +76,17 @@ function Menu({ me, connection }: { readonly me: Me; readonly connection: Connec
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);
   const { name, roles } = connection.key.kind === "device" ? connection.key : me;
+
   const hide = () => menu.current?.hidePopover();
   const leave = async (): Promise<void> => {
     hide();
     if (connection.key.kind === "device") return await signOutOfCompany();
+
     const stored = connection.key.kind === "stored" ? storedKey(connection.key.file.publicKey) : undefined;
     if (stored === undefined) switchTo(undefined);
     else await (await import("./sessions.ts")).signOut(connection, stored);
   };
+
   return (
     <>
       <button type="button" class="account-button" popoverTarget={id} aria-label={`Account menu for ${name}`}>

@@ -151,16 +151,19 @@ class Task {
   private async ask(review: Review, { chain, client }: Connection): Promise<boolean> {
     if (this.stopped.signal.aborted) return false;
     if (this.isApproved && review.passphrase === undefined) return true;
+
     const shown = this.isApproved ? { ...review, ops: [], planned: [] } : review;
     const ops = shown.summaries.length === 0 ? [...shown.planned, ...shown.ops] : [];
     // The task's own client could ask for a key, and would then wait for this review.
     const described = await (await loadOperations()).describeOperations(client, ops, { notes: review.notes });
+
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>
       this.show({ kind: "review", review: shown, described, chain, answer }),
     );
     this.isAsking = false;
     this.progress({ message: "Preparing" });
+
     return isApproved;
   }
 
@@ -179,17 +182,18 @@ class Task {
   private newClient(connection: Connection, signer: TaskSigner): TaskClient {
     const { chain, client, tokens, id } = connection;
     // Each chain has its own session. The participant key is unlocked once for both.
-    const on: StepChain = {
+    const stepChain: StepChain = {
       session: keysOf(connection, undefined).session,
       ask: (it) => this.ask(it, connection),
     };
     const ownTokens = tokensOf(chain, () => signer.participantKey);
+
     const created = new TaskClient({
       ...client.options,
       clientOn: (channel) =>
         this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
-      key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
+      key: { publicKey: () => client.publicKey(), signer: () => signer.signer(stepChain) },
       readModel: readModelInWorker,
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
       chips: async () => (await import("./chips.ts")).chipsInReach(),
@@ -200,7 +204,7 @@ class Task {
       completeSummaries: async (...step) => (await loadOperations()).completeSummaries(...step),
       onPlanned: (ops, notes) => signer.plan(ops, notes),
       review: async (step) => {
-        const key = await signer.review(step, on);
+        const key = await signer.review(step, stepChain);
         sessionStorage.setItem(UNFINISHED, this.title);
         return key;
       },
@@ -212,12 +216,14 @@ class Task {
       saveText: download,
       onWarning: (message) => void withRecordNames(client, message).then((it) => showToast(it, "warning")),
     });
+
     this.clients.set(chain.trusted.chainId, created);
     return created;
   }
 
   async run<T>(connection: Connection, work: Action<T>["run"], unlocked?: AsyncSigner): Promise<T> {
     const signer = new TaskSigner(keysOf(connection, unlocked), (it) => this.ask(it, connection));
+
     const start = async (): Promise<T> => {
       this.progress({ message: "Preparing" });
       const client = this.newClient(connection, signer);
@@ -230,6 +236,7 @@ class Task {
       }
       return result;
     };
+
     this.progress({ message: "Preparing" });
     try {
       // A tab that finishes a run deletes it. Another tab in the same run would then sign its steps again.

@@ -126,15 +126,18 @@ export async function connect(
 ): Promise<Connection | undefined> {
   const device = key.kind === "device" ? key : undefined;
   if (device !== undefined && chain.channel !== undefined) return undefined;
-  const publicKey = key.kind !== "stored" ? key.signer.publicKey : publicKeyOfFile(key.file);
+
+  const publicKey = key.kind === "stored" ? publicKeyOfFile(key.file) : key.signer.publicKey;
   const tokens = tokensOf(chain, () => unlocked ?? readingSigner({ key, chain }));
   const reader = await readerOf(chain, tokens);
   if (reader === undefined) return undefined;
+
   const holder =
     device === undefined
       ? await findHolder(reader, publicKey)
       : { id: device.company, record: await reader.require(participants, device.company) };
   if (holder === undefined) return undefined;
+
   const server = chain.channel === undefined ? staffNameServer() : undefined;
   const client: TaskClient = new TaskClient({
     apis: [nodeApi(chain, tokens)],
@@ -151,9 +154,8 @@ export async function connect(
       }),
     async messageSecret() {
       if (key.kind === "stored") return signInOf(storedKey(key.file.publicKey), chain).messageSecret;
-      return key.kind === "devnet"
-        ? (await import("@touchmark/tasks/internal/overview")).messageSecretOf(client, key.signer)
-        : undefined;
+      if (key.kind !== "devnet") return undefined;
+      return (await import("@touchmark/tasks/internal/overview")).messageSecretOf(client, key.signer);
     },
     store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", device?.account ?? holder.id))),
     key: {
@@ -162,5 +164,6 @@ export async function connect(
       signer: () => Promise.reject(new Error("only useAction can sign, because it shows a review first")),
     },
   });
+
   return { ...holder, chain, key, client, tokens };
 }

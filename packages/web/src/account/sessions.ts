@@ -74,6 +74,20 @@ interface SignInOptions {
   readonly isApproved?: boolean;
 }
 
+/** Grants a new key of this browser a session for daily work, and returns the key. */
+async function grantSession(client: TaskClient, limits: SessionLimits) {
+  const session = await newWebCryptoKey().catch(unsupported);
+  const signer = webCryptoSigner(session);
+  await createSession(client, {
+    ...limits,
+    operations: sessionOperations("daily"),
+    operationsText: DAILY_WORK,
+    signer,
+    mayRead: true,
+  });
+  return session;
+}
+
 /** Signs in, and replaces the key's previous session. */
 export async function signIn(
   stored: StoredKey,
@@ -84,31 +98,25 @@ export async function signIn(
   if (connection === undefined) {
     throw new InputError("this key is not registered yet", "Ask a registrar to approve your application.");
   }
+
   const run = async (client: TaskClient) => {
     // Without a session to grant, nothing else would ask for the passphrase.
     if (limits === undefined) await client.signer();
-    const session = limits && (await newWebCryptoKey().catch(unsupported));
-    if (limits !== undefined && session !== undefined) {
-      const signer = webCryptoSigner(session);
-      await createSession(client, {
-        ...limits,
-        operations: sessionOperations("daily"),
-        operationsText: DAILY_WORK,
-        signer,
-        mayRead: true,
-      });
-    }
+    const session = limits && (await grantSession(client, limits));
     await keepMessageKey(client, connection);
     // The first sign-in after a sign-up. Later ones leave the user's choice alone.
     if (stored.waitsFor !== undefined && connection.chain.channel === undefined) {
       await enableNotifications(client, {});
     }
+
     await revokeStoredSession(client, stored);
     await updateSignIn(stored, connection.chain, { session, participant: idToText("acct", connection.id) });
     if (connection.chain.channel === undefined) await updateKey(stored, { waitsFor: undefined });
+
     // A new connection has no token of the previous session.
     return await connect(key);
   };
+
   const success = `You are signed in as ${stored.name}.`;
   const finish = (next: Connection | undefined): void => {
     switchTo(next);

@@ -38,12 +38,14 @@ export function totalsOf({ items }: ActivityResponse) {
 export function ActivityCharts({ activity }: { readonly activity: ActivityResponse }) {
   const { items, step } = activity;
   const stepMs = Number(step) / NANOS_PER_MS;
+
   const times = items.map((it) => dateOf(it.start).getTime());
   const format = stepMs < MINUTE_MS ? TO_THE_SECOND : TO_THE_MINUTE;
   const axis = { times, stepMs, formatTime: (ms: number) => format.format(ms) };
   const interval =
     stepMs < MINUTE_MS ? countOf(stepMs / 1_000, "second") : countOf(stepMs / MINUTE_MS, "minute");
   const latencies = (name: "mean" | "max") => items.map(({ latency }) => latency && Number(latency[name]));
+
   return (
     <div class="columns explorer-charts">
       <Card title="Throughput" description={`Final transactions per second, averaged over ${interval}.`}>

@@ -115,12 +115,15 @@ function RouteEntry({ route, schemas }: { readonly route: ApiRoute; readonly sch
 
 function Reference({ description, routes, schemas, json }: ApiReference & { readonly json: unknown }) {
   const [filter, setFilter] = useState("");
+
   const words = filter.toLowerCase().split(" ");
-  const matches = routes.filter((it) =>
-    words.every((word) => `${it.method} ${it.path} ${it.description}`.toLowerCase().includes(word)),
-  );
+  const matches = routes.filter((route) => {
+    const text = `${route.method} ${route.path} ${route.description}`.toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
   const byGroup = Map.groupBy(matches, groupOf);
   const titles = [...GROUPS.map(([title]) => title), OTHER_GROUP].filter((it) => byGroup.has(it));
+
   return (
     <>
       <Card

@@ -22,6 +22,7 @@ const SHOWN_CHARACTERS_MAX = 100_000;
 function Response({ request }: { readonly request: { readonly path: string } }) {
   const { api } = useClient();
   const load = useLoad(() => api.unvalidated(request), [api, request]);
+
   if (load.status === "loading") return <Loading lines={2} />;
   if (load.status === "failed") {
     const { error } = load;
@@ -32,7 +33,10 @@ function Response({ request }: { readonly request: { readonly path: string } }) 
       </>
     );
   }
+
   const text = JSON.stringify(load.value, undefined, 2);
+  const shown =
+    text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}\n… (cut short)` : text;
   return (
     <>
       <div role="status">
@@ -40,11 +44,7 @@ function Response({ request }: { readonly request: { readonly path: string } }) 
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long response */}
       <section class="api-response" aria-label={`Response to ${request.path}`} tabIndex={0}>
-        <pre>
-          {text.length > SHOWN_CHARACTERS_MAX
-            ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}\n… (cut short)`
-            : text}
-        </pre>
+        <pre>{shown}</pre>
       </section>
     </>
   );

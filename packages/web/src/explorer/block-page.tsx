@@ -94,10 +94,12 @@ export function BlockPage() {
   const client = useClient();
   const height = Number(useRoute().params["height"]);
   const after = useLocation().query["after"];
+
   const load = useLoad(() => readPage(client, height, after), [client, height, after]);
   const found = load.status === "done" ? load.value : undefined;
   const isFinal = found?.details.proven !== undefined;
   usePolling(load.reload, load.status === "done" && !isFinal);
+
   return (
     <Page
       title={Height.is(height) ? `Block ${formatCount(height)}` : "Block"}

@@ -100,11 +100,13 @@ export function OverviewPage() {
   const { api, chainId } = useClient();
   const [isLive, setLive] = useState(true);
   const [period, setPeriod] = useState<ActivityPeriod>("1h");
+
   const latest = useLoad(() => readLatest(api), [api]);
   const activity = useLoad(() => api.call(getActivity, { period }), [api, period]);
   // The `live` option of `useLoad` would read once more on pausing, and move the rows under the pointer.
   useEffect(() => (isLive ? ledgerRevision.subscribe(latest.reload) : undefined), [isLive, latest.reload]);
   usePolling(activity.reload, isLive);
+
   const { status, versions } = valueOfLoad(latest) ?? {};
   return (
     <ExplorerPage title="Explorer" description={`Blocks, transactions and validators of ${chainId}.`}>

@@ -55,8 +55,10 @@ export function SearchPage() {
   const { query } = useLocation();
   const text = query["q"] ?? "";
   const load = useRead((client) => search(client, text), [text]);
+
   const [only, other] = valueOfLoad(load) ?? [];
   if (only !== undefined && other === undefined) return <Redirect to={targetOf(only).path} />;
+
   const empty = (
     <Empty icon={SearchX} title="Nothing found">
       Search for an id or its start, a block height, a transaction id, a public key, a participant's full

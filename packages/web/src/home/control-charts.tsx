@@ -74,13 +74,17 @@ function ControlChart({ label, points, format }: ReturnType<typeof controlCharts
 export function ControlCharts({ figures }: { readonly figures: Figures }) {
   const [product, setProduct] = useState("");
   const [code, setCode] = useState("");
+
   // A new input of the read would replace the controls while it loads, and lose the keyboard focus.
   const version = useRef<Id<"vers"> | undefined>(undefined);
   version.current = product === "" ? undefined : parseId("vers", product);
   const load = useRead(async (client) =>
     client.api.call(getInspectionResults, { company: await client.me(), version: version.current }),
   );
-  useEffect(() => void (load.status === "loading" || load.reload()), [figures, product]);
+  useEffect(() => {
+    if (load.status !== "loading") load.reload();
+  }, [figures, product]);
+
   const render = (results: InspectionResults) => {
     const charts = controlCharts(results);
     const chart =
@@ -88,6 +92,7 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
     if (chart === undefined) {
       return <p class="muted">A chart appears once you record measurements or count a sample.</p>;
     }
+
     const products = results.versions.map((it) => ({
       value: idToText("vers", it.id),
       label: it.name || "Confidential product",
@@ -96,6 +101,7 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
       value: label,
       label: `${label} (${countOf(points.filter(isOutlier).length, "outlier")})`,
     }));
+
     return (
       <>
         <div class="columns">
@@ -111,6 +117,7 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
       </>
     );
   };
+
   return (
     <Card title="Control chart">
       <Loaded load={load}>{render}</Loaded>

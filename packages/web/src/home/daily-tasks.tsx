@@ -10,7 +10,9 @@ const PAGES: Readonly<Record<string, string>> = { Import: "/import", Correct: "/
 
 /** One button for each step of a factory's day that the user's roles allow. */
 export function DailyTasks() {
-  const [tasks = [], { traits, isMine }] = [valueOfLoad(useTasks(DAILY_DOMAINS)), useTaskFilter()];
+  const tasks = valueOfLoad(useTasks(DAILY_DOMAINS)) ?? [];
+  const { traits, isMine } = useTaskFilter();
+
   const groups = groupTasks(DAILY_TASKS, tasks.filter(isMine), traits);
   if (groups.length === 0) return null;
   return (

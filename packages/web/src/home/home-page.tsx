@@ -52,9 +52,11 @@ export function HomePage() {
   const me = useMe();
   const workplace = useWorkplace();
   const { query } = useLocation();
+
   // Staff who sign in with their own account choose their company here.
   const employment = useRead(async (client) => me && (await client.get(employers, me.id)), [me?.idText]);
   const canChoose = workplace === undefined && valueOfLoad(employment) !== undefined;
+
   const ofStaff = DASHBOARDS.filter((it) => it.staff?.some((role) => workplace?.roles.includes(role)));
   const ofCompany = DASHBOARDS.filter((it) => it.roles.some((role) => me?.roles.includes(role)));
   const views = [...new Set([...ofStaff, ...ofCompany])];
@@ -64,12 +66,15 @@ export function HomePage() {
     label: it.label,
     isCurrent: it === view,
   }));
+
   // An auditor shares the certifier's dashboard, but cannot certify.
-  const action = view?.action && (view.name !== "certifier" || me?.roles.includes("certifier")) && (
+  const mayAct = view?.name !== "certifier" || me?.roles.includes("certifier");
+  const action = view?.action && mayAct && (
     <ButtonLink variant="primary" href={view.action[1]}>
       {view.action[0]}
     </ButtonLink>
   );
+
   return (
     <Page title="Home" actions={action}>
       {me && canChoose && <Employers me={me} />}

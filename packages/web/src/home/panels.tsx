@@ -76,16 +76,23 @@ interface DailyProps {
   readonly shares?: (unit: string) => ChartSeries["values"];
 }
 
+/** The start of each day of the dashboard's period, in milliseconds. */
+function dayStarts({ since }: DailyProps["figures"]): number[] {
+  return Array.from({ length: DASHBOARD_DAYS }, (_, at) => dateOf(since).getTime() + at * DAY_MS);
+}
+
 function DailyChart({ figures, title, description, metrics, shares }: DailyProps) {
   const [chosen, choose] = useState("");
   const [metric] = metrics;
   const units = metricUnits(figures, metrics);
   if (totalsOf(figures, metric) === undefined) return null;
+
   const unit = units.includes(chosen) ? chosen : units[0];
   const options = units.map((value) => ({ value, label: formatUnit(value) }));
   const select = units.length > 1 && (
     <Select label="In" options={options} value={unit ?? ""} onChange={choose} />
   );
+
   return (
     <Card title={title} description={description} actions={select}>
       {unit === undefined ? (
@@ -94,10 +101,7 @@ function DailyChart({ figures, title, description, metrics, shares }: DailyProps
         <TimeChart
           key={unit}
           label={`${title} for each day, in UTC`}
-          times={Array.from(
-            { length: DASHBOARD_DAYS },
-            (_, at) => dateOf(figures.since).getTime() + at * DAY_MS,
-          )}
+          times={dayStarts(figures)}
           stepMs={DAY_MS}
           range={shares && [0, 1]}
           series={[

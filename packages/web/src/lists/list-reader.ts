@@ -49,6 +49,7 @@ export function listReader<Kind extends IdKind, V>(
     since,
     sort,
   } as const;
+
   const read = async (after: string | undefined, limit: number) => {
     if (source !== undefined) {
       const rows = await searchSource(client, source, search);
@@ -56,6 +57,7 @@ export function listReader<Kind extends IdKind, V>(
       const end = start + limit;
       return { items: rows.slice(start, end), next: end < rows.length ? `${end}` : undefined };
     }
+
     const items: ListRow<Kind, V>[] = [];
     let next = after;
     for (let requests = 0; requests < REQUESTS_MAX && items.length < limit; requests++) {
@@ -67,28 +69,32 @@ export function listReader<Kind extends IdKind, V>(
     }
     return { items, next };
   };
+
   const prove = async (rows: readonly ListRow<Kind, V>[]): Promise<readonly ListRow<Kind, V>[]> => {
     const records = await client.getMany(
       entity,
       rows.map((it) => it.id),
     );
-    const proven = rows.flatMap(({ id, members }, at) =>
-      records[at] === undefined || where?.(records[at], me) === false
-        ? []
-        : [{ id, record: records[at], members }],
-    );
+    const proven = rows.flatMap(({ id, members }, at) => {
+      const record = records[at];
+      if (record === undefined || where?.(record, me) === false) return [];
+      return [{ id, record, members }];
+    });
+
     const names = await proveNames?.(
       client,
       proven.map((it) => it.record),
     );
     return proven.map((it, at) => ({ ...it, name: names?.[at] }));
   };
+
   const pagesOf =
     (limit: number, proves = false) =>
     async (after: string | undefined) => {
       const { items, next } = await read(after, limit);
       return { items: proves ? await prove(items) : items, next };
     };
+
   return {
     csvPage: pagesOf(CSV_PAGE_ROWS, isCsvProven),
     page: pagesOf(card ? PAGE_CARDS : PAGE_ROWS, isProven),

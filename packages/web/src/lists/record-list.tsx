@@ -45,16 +45,19 @@ function Filters({
   const { query, url, linkTo } = useSearchQuery();
   const { route } = useLocation();
   const me = useMe();
+
   // Undefined once the text is in the URL.
   const [typed, setTyped] = useState<string>();
   const q = typed ?? query["q"] ?? "";
   const apply = (changes: Query = {}) => route(linkTo({ q, ...changes }), true);
+
   useEffect(() => {
     if (typed === undefined) return undefined;
     if (typed === (query["q"] ?? "")) return setTyped((it) => (it === typed ? undefined : it));
     const timer = setTimeout(() => apply({ since: undefined }), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [typed, url]);
+
   return (
     <div class="list-filters">
       <TextField label="Search this list" type="search" example={hint} value={q} onChange={setTyped} />
@@ -93,12 +96,14 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
   const client = useClient();
   const me = useMe();
   const { query, url } = useSearchQuery();
+
   const search = searchOf(list, query);
   const reader = listReader(client, me, list, search);
   const load = useLiveRead(() => reader.page(query["after"]), [url]);
   // The previous rows stay until the next ones arrive, so that the page does not jump while the user types.
   const shown = useRef(load);
   if (load.status !== "loading") shown.current = load;
+
   const keyOf = (row: ListRow<Kind, V>) => idToText(kindOf(list.entity), row.id);
   const render = (rows: readonly ListRow<Kind, V>[]) =>
     list.card && me ? (
@@ -122,6 +127,7 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
         {!list.isProven && <ListingNote isComplete />}
       </Card>
     );
+
   return (
     <div class="stack">
       <Filters search={search} hint={list.searchHint ?? "Name"} sinceLabel={list.sinceLabel} />

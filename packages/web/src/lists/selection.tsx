@@ -27,9 +27,11 @@ function BulkActions<Kind extends IdKind, V>({
   const ids = members.map((it) => idToText(kindOf(list.entity), it.id));
   const isPermitted = useIsPermitted();
   const tasks = list.bulkTasks?.filter((it) => isPermitted(it)) ?? [];
+
   // The list reads its rows again after each block. An open form stays while its task is checked again.
   const latest = useRef(rows);
   latest.current = rows;
+
   const read = async (client: TaskClient) => {
     const viewer = await viewerOf(client);
     const selected = latest.current;
@@ -37,23 +39,31 @@ function BulkActions<Kind extends IdKind, V>({
       const field = recordFieldOf(task);
       // A task on a group's record covers the whole group.
       const fittingIn = async (row: ListRow<Kind, V>) => {
-        for (const it of membersOf(row)) {
-          if (await field?.control.fits(it.record, viewer, it.id)) return [it.id];
+        for (const member of membersOf(row)) {
+          if (await field?.control.fits(member.record, viewer, member.id)) return [member.id];
         }
         return [];
       };
+
       const fitting = (await Promise.all(selected.map(fittingIn))).flat();
       const first = fitting[0] && idToText(kindOf(list.entity), fitting[0]);
       return field && first ? [{ task, fitting, fixed: { [field.name]: first } }] : [];
     });
     return (await Promise.all(offers)).flat();
   };
+
   const load = useRead(read, [ids.join()]);
   useEffect(load.reload, [rows.at(0)]);
+
+  const available = valueOfLoad(load);
+  const ownActions = list.selectionActions?.(
+    ids,
+    members.map((it) => it.record),
+  );
   return (
     <section class="row bulk-actions" aria-label="Selected rows">
       <strong role="status">{rows.length} selected</strong>
-      {valueOfLoad(load)?.map(({ task, fitting, fixed }) => (
+      {available?.map(({ task, fitting, fixed }) => (
         <TaskButton
           key={task.name}
           task={task}
@@ -64,11 +74,7 @@ function BulkActions<Kind extends IdKind, V>({
           {task.title} ({fitting.length})
         </TaskButton>
       ))}
-      {list.selectionActions?.(
-        ids,
-        members.map((it) => it.record),
-      ) ??
-        (valueOfLoad(load)?.length === 0 && <span class="muted small">No action applies</span>)}
+      {ownActions ?? (available?.length === 0 && <span class="muted small">No action applies</span>)}
       <Button variant="quiet" onClick={clear}>
         Clear
       </Button>
@@ -85,6 +91,7 @@ export function SelectableTable<Kind extends IdKind, V>({
   const [keys, setKeys] = useState<readonly string[]>([]);
   const keyOf = (row: ListRow<Kind, V>) => idToText(kindOf(list.entity), row.id);
   const selected = rows.filter((it) => keys.includes(keyOf(it)));
+
   const checkbox = (label: string, own: readonly string[]) => {
     const isChecked = own.every((it) => keys.includes(it));
     const toggle = () => setKeys([...keys.filter((it) => !own.includes(it)), ...(isChecked ? [] : own)]);
@@ -95,6 +102,7 @@ export function SelectableTable<Kind extends IdKind, V>({
       </label>
     );
   };
+
   const boxes: Column<ListRow<Kind, V>> = {
     header: "",
     control: checkbox("Select all on this page", rows.map(keyOf)),
@@ -102,6 +110,7 @@ export function SelectableTable<Kind extends IdKind, V>({
   };
   const canSelect = useMe() !== undefined && list.bulkTasks !== undefined;
   const columns = canSelect ? [boxes, ...list.columns] : list.columns;
+
   return (
     <>
       <Table label={list.title} columns={columns} rows={rows} allRows={allRows} keyOf={keyOf} />

@@ -78,6 +78,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
   }, [link]);
   if (state === undefined) return <Checking />;
   if (state.status === "failed") return <UnreadableResult error={state.error} />;
+
   const delivery = state.value;
   if (delivery.status === "replaced") {
     return (
@@ -100,6 +101,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </div>
     );
   }
+
   if (delivery.status === "unknown") {
     return (
       <Card>
@@ -108,6 +110,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </Card>
     );
   }
+
   const { note, items, sender, time, hasBacklog } = delivery;
   return (
     <div class="stack passport-page">

@@ -28,15 +28,18 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
   const passport = state.status === "done" ? state.passport : undefined;
   const product = passport?.product;
   const authenticity = state.status === "loading" ? state.early : passport?.authenticity;
+
   useEffect(() => {
     document.title = product === undefined ? "Product passport" : `${product.unit.serial} · Product passport`;
   }, [product]);
+
   // SE-8: only the first seal identifies the unit.
   const [seal] = product?.seals ?? [];
   const checkHref =
     site.kind === "node" && seal?.record.status === "ACTIVE"
       ? `/units/check/${idToText("seal", seal.id)}`
       : undefined;
+
   const isAlarm = authenticity !== undefined && Object.hasOwn(WARNINGS, authenticity.result);
   const heading =
     state.status === "loading" ? (
@@ -46,6 +49,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
     ) : (
       passport && product && <ProductCard site={site} passport={passport} product={product} />
     );
+
   return (
     <div class="stack passport-page">
       {passport && product && <CertificateHeading site={site} passport={passport} product={product} />}

@@ -51,6 +51,7 @@ export function PassportRouter(props: RouterProps) {
     () => (file === undefined ? props.site : withFileWitnesses(props.site)),
     [props.site, file],
   );
+
   const disclosure = useResolved(async () => {
     if (file !== undefined) await updateValidators(props.site);
     return await loadDisclosure(props);
@@ -59,12 +60,14 @@ export function PassportRouter(props: RouterProps) {
     () => (file === undefined ? subject && { subject, nodes } : { file, expected: subject }),
     [subject, nodes, file],
   );
+
   if (file !== undefined || parseDisclosureId(id) !== undefined) {
     if (disclosure === undefined) return <Checking />;
     if (disclosure.status === "failed") return <UnreadableResult error={disclosure.error} />;
     const { value } = disclosure;
     if (value !== undefined) return <value.Page site={site} id={id} nodes={nodes} proof={value.proof} />;
   }
+
   return request === undefined ? (
     <IdLookup given={id} onOpen={onOpen} />
   ) : (

@@ -100,6 +100,7 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
   const isPart = design.record.status === "UNLISTED" || design.record.part !== undefined;
   const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
+
   return (
     <section class="card product">
       <Picture product={product} source={source} />

@@ -216,10 +216,12 @@ function Verdict(props: ResultProps) {
     return <SoundRecords {...props} />;
   }
   if (failure !== undefined && isOnlyUnavailable(authenticity)) return <Unavailable failure={failure} />;
+
   const otherwise = isOnlyUnpaid(authenticity) ? UNPAID : NOT_VERIFIED;
   const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : otherwise;
   const [title, advice] = result === "unverified" ? unverified : WARNINGS[result];
   const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");
+
   return (
     <Warning result={result} title={title} advice={advice}>
       {failure && <p>{FAILURES[failure.code] ?? NO_ANSWER}</p>}

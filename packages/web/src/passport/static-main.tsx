@@ -31,6 +31,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
   const [id, setId] = useState(location.hash.slice(1));
   const [nodes, setNodes] = useState(config.nodes);
   const [file, setFile] = useState<File>();
+
   useEffect(() => {
     const follow = (): void => {
       setId(location.hash.slice(1));
@@ -40,6 +41,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
+
   const subject = useMemo(() => parsePassportSubject(id) ?? digitalLinkIn(id), [id]);
   const chooseNode = (url: string): void => {
     setNodes([url]);
@@ -49,6 +51,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
     setFile(chosen);
     scrollTo(0, 0);
   };
+
   return (
     <>
       <PassportRouter

@@ -15,6 +15,7 @@ export function TapNote({ seal, authenticity }: TapNoteProps) {
   const { result, challenge, isPresent, sealRecord } = authenticity;
   const url = tapInAddress();
   if (url === undefined) return null;
+
   if (isPresent && isTap(challenge)) {
     return (
       <Note icon={Nfc} title="Fresh tap">
@@ -24,6 +25,7 @@ export function TapNote({ seal, authenticity }: TapNoteProps) {
       </Note>
     );
   }
+
   if (result !== "unverified") return null;
   if (challenge === undefined && sealRecord?.status === "BOUND") {
     const action = <ButtonLink href={tagPageOf(seal, url)}>Activate the seal</ButtonLink>;
@@ -33,6 +35,7 @@ export function TapNote({ seal, authenticity }: TapNoteProps) {
       </Note>
     );
   }
+
   if (challenge === undefined || isTap(challenge)) return null;
   return (
     <Note icon={Nfc} title="Tap the tag again">

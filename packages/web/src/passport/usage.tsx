@@ -27,11 +27,13 @@ function History({ meter, points }: { readonly meter: string; readonly points: r
   const first = points[0];
   const last = points.at(-1);
   if (first === undefined || last === undefined || last.time <= first.time) return null;
+
   const top = points.reduce((max, it) => Math.max(max, it.total), 1);
   const xOf = ({ time }: MeterPoint) => (WIDTH * Number(time - first.time)) / Number(last.time - first.time);
   const line = points
     .map((it) => `${xOf(it).toFixed(1)},${(HEIGHT * (1 - it.total / top)).toFixed(1)}`)
     .join(" ");
+
   return (
     <div>
       <svg

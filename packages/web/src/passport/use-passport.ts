@@ -98,6 +98,7 @@ async function open(
   onResult: (early: Authenticity) => void,
 ): Promise<OpenedPassport> {
   if ("file" in request) return await openFile(trusted, request.file, request.expected);
+
   const { subject: target, nodes, asParty = false, viewer } = request;
   let opened: OpenedPassport | undefined;
   for (const [at, node] of nodes.entries()) {
@@ -108,10 +109,12 @@ async function open(
       if (!isNodeFailure || at === nodes.length - 1) throw error;
     });
     if (subject === undefined) continue;
+
     opened = { ...(await readPassport(source, subject, { onResult, asParty })), subject, source, api };
     // A second node could serve older state, so it must not overrule a proven warning.
     if (opened.failure === undefined || opened.authenticity.result !== "unverified") break;
   }
+
   if (opened !== undefined) return opened;
   throw new InputError(
     "this page does not know a node",

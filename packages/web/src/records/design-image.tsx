@@ -62,6 +62,7 @@ export function BlobImage({
     [original, colour],
   );
   const blob = colour === "" ? original : valueOfLoad(coloured);
+
   const [url, setUrl] = useState<string>();
   const [isBroken, setBroken] = useState(false);
   useEffect(() => {
@@ -70,6 +71,7 @@ export function BlobImage({
     setBroken(false);
     return () => created && URL.revokeObjectURL(created);
   }, [blob]);
+
   const isBusy = isLoading || (original !== undefined && url === undefined);
   const isShown = url !== undefined && !isBroken;
   return (

@@ -101,6 +101,7 @@ export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "list" && Array.isArray(json)) {
     return <ListValue shape={shape.of} items={json} context={context} />;
   }
+
   if (shape.kind === "variant" && isObject(json) && Object.keys(json).join() === "kind,id") {
     return (
       <>
@@ -108,6 +109,7 @@ export function Value({ shape, json, context = {} }: ValueProps) {
       </>
     );
   }
+
   if (isObject(json)) {
     return (
       crossChainValue(shape, json) ?? (
@@ -118,6 +120,7 @@ export function Value({ shape, json, context = {} }: ValueProps) {
       )
     );
   }
+
   const isMoney = shape === Amount.schema.shape;
   if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape)) {
     return <Measure value={json} isMoney={isMoney} context={context} />;
@@ -185,9 +188,11 @@ function contextOf(shapes: FieldShapes, json: JsonObject, outer: Context): Conte
 /** The fields of a tuple, or of one kind of a variant. The JSON must have been validated against the shape. */
 export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
   if (!isObject(json)) return <Value shape={shape} json={json} context={outer} />;
+
   const variant = shape.kind === "variant" ? shape.kinds[`${json["kind"]}`] : undefined;
   const shapes = shape.kind === "tuple" ? shape.fields : (variant ?? {});
   const context = contextOf(shapes, json, outer);
+
   const { code, value: measured } = json;
   if (typeof code === "string" && typeof measured === "number") {
     return (
@@ -196,6 +201,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
       </>
     );
   }
+
   const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
     const value = json[name];
     if (value === undefined) return [];
@@ -208,6 +214,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     return [[capitalize(fieldLabel(shownField(shapes, name, "text"))), shown] as const];
   });
   items.sort(([a], [b]) => Number(b === "Status") - Number(a === "Status"));
+
   return items.length === 0 ? null : (
     <div class="field-list">
       <Details items={items} />

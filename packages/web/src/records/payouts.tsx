@@ -33,10 +33,15 @@ interface AmountRowProps {
   readonly isPart?: boolean | undefined;
 }
 
+function amountRowClass(isTotal = false, isPart = false): string | undefined {
+  if (isTotal) return "amounts-total";
+  return isPart ? "amounts-part" : undefined;
+}
+
 /** One row of a `dl` with the class `amounts`. */
 export function AmountRow({ label, note, amount, currency, isTotal, isPart }: AmountRowProps) {
   return (
-    <div class={isTotal ? "amounts-total" : isPart ? "amounts-part" : undefined}>
+    <div class={amountRowClass(isTotal, isPart)}>
       <dt>
         {label} {note && <span class="muted">{note}</span>}
       </dt>

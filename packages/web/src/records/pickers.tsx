@@ -27,18 +27,22 @@ export function useOptions(search: Search, text: string | undefined) {
 export function Picker({ search, ...props }: ValueProps<string> & { readonly search: Search }) {
   const [isOpen, setOpen] = useState(false);
   const [chosen, setChosen] = useState<PickerOption>();
+
   const { value } = props;
   const id = entityOfId(value) && value;
   const name = useRecordName(id ?? "");
   const current = chosen?.value === value ? chosen : undefined;
+
   const query = current ? "" : value;
   const { options, status } = useOptions(search, isOpen ? query : undefined);
   const isComplete = query === id || options.some((it) => it.value === query);
+
   const choose = (option: PickerOption): void => {
     setChosen(option);
     setOpen(false);
     props.onChange(option.value);
   };
+
   return (
     <Combobox
       {...props}

@@ -32,11 +32,13 @@ export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, keepsText
   const [error, setError] = useState<unknown>();
   const field = useRef<HTMLDivElement>(null);
   const video = useRef<HTMLVideoElement>(null);
+
   const submit = async (code: string | Promise<string>, signal?: AbortSignal) => {
     // The next scan replaces a selected text.
     if (keepsText && !signal) field.current?.querySelector("input")?.select();
     else setText("");
     setError(undefined);
+
     try {
       await onScan(await code);
     } catch (thrown) {
@@ -45,22 +47,26 @@ export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, keepsText
     }
     setCameraOn(false);
   };
+
   useEffect(() => {
     const stopped = new AbortController();
     if (video.current) void submit(scanWithCamera(video.current, isWanted, stopped.signal), stopped.signal);
     return () => stopped.abort();
   }, [isCameraOn]);
+
   // Focusing only when a scanner starts to type keeps a phone's own keyboard closed.
   useEffect(() => {
     const focus = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
       const isElsewhere = target instanceof Element && target.closest("input, textarea, select, dialog");
-      if (/^\S$/.test(key) && !ctrlKey && !metaKey && !isElsewhere) {
+      const isCharacter = /^\S$/.test(key) && !ctrlKey && !metaKey;
+      if (isCharacter && !isElsewhere) {
         field.current?.querySelector("input")?.focus();
       }
     };
     addEventListener("keydown", focus);
     return () => removeEventListener("keydown", focus);
   }, []);
+
   return (
     <Card>
       <Form onSubmit={() => submit(text)}>

@@ -18,6 +18,7 @@ export function AccountNotices() {
   const connection = useConnection();
   const workplace = useWorkplace();
   if (connection === undefined) return null;
+
   const { recovery } = connection.record;
   const isManaged = connection.key.kind === "device";
   return (

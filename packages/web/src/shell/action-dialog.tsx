@@ -83,10 +83,12 @@ function ReviewStep({
   const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
   const hasWarnings = summaries.some((it) => it.needsAcknowledgement);
   const [isAcknowledged, setIsAcknowledged] = useState(false);
+
   const sign = async () => {
     await passphrase?.unlock(unlocking.passphrase);
     answer(true);
   };
+
   return (
     <Form
       submitLabel="Sign"

@@ -25,6 +25,7 @@ function Shell() {
   const { path } = useLocation();
   const traits = useTraits();
   const [isMenuOpen, setMenuOpen] = useState(false);
+
   const main = useRef<HTMLElement>(null);
   const previousPath = useRef(path);
   // A screen reader starts at the new page, as it would after a full page load.
@@ -33,6 +34,7 @@ function Shell() {
     previousPath.current = path;
     setMenuOpen(false);
   }, [path]);
+
   return (
     <div class={isInChannel() ? "shell in-channel" : "shell"}>
       <header class="top-bar">

@@ -20,9 +20,11 @@ function ChainLabel({ chain }: { readonly chain: Chain }) {
 export function ChainSwitcher() {
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);
+
   const current = currentChain();
   const chains = [servedChain(), ...savedChannels()];
   if (chains.length === 1 && current.channel === undefined) return null;
+
   const hide = () => menu.current?.hidePopover();
   return (
     <>

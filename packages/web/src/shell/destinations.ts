@@ -110,6 +110,7 @@ export function traitsOf(
 /** The lists have no proofs. A node that omits a record only moves a link. */
 export async function readTraits(client: TaskClient, me: Me | undefined): Promise<readonly Trait[]> {
   if (me === undefined) return [];
+
   const answers = new Map<string, Promise<boolean>>();
   const findOne = (entity: ListedEntity<unknown, unknown>, role: string | undefined) =>
     role === undefined
@@ -121,17 +122,21 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
     answers.set(key, answer);
     return answer;
   };
+
   const isOperator = async () => (await import("@touchmark/tasks/internal/overview")).isVoter(client);
+  const partyChecks = allDeclared((it) => it.partyPages).map(
+    ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
+  );
+  const usageChecks = (isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [], usedAs }) =>
+    usedWith.map((entity) => [[`uses ${href}` as const], holds(entity, usedAs)] as const),
+  );
   const checks: readonly (readonly [readonly Trait[], Promise<boolean> | boolean])[] = [
-    ...allDeclared((it) => it.partyPages).map(
-      ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
-    ),
-    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [], usedAs }) =>
-      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity, usedAs)] as const),
-    ),
+    ...partyChecks,
+    ...usageChecks,
     [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     [["operator"], me.isVerified && cached(client, "is operator", isOperator)],
   ];
+
   const results = await Promise.allSettled(
     checks.map(async ([traits, check]) => ((await check) ? traits : [])),
   );

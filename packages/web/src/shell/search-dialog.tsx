@@ -33,27 +33,32 @@ export function SearchDialog({
   const { isMine } = useTaskFilter();
   const tasks = useTasks();
   const records = useOptions(findRecords, text);
+
   const pages = [...menuPages(), ...accountPages()].filter((it) => text !== "" || isShownTo(traits, it));
   const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
+  const pageOptions = findByWords(pages, text, (it) => [it.label]).map((it) => ({
+    value: it.href,
+    label: it.label,
+    detail: "Page",
+  }));
+  const taskOptions = found
+    .slice(0, TASKS_MAX)
+    .map((it) => ({ value: taskPath(it), label: it.title, detail: `Task · ${it.summary}` }));
+
   // Records arrive last, so only an exact number moves before the options that the user is already reading.
-  const listed = [
-    ...findByWords(pages, text, (it) => [it.label]).map((it) => ({
-      value: it.href,
-      label: it.label,
-      detail: "Page",
-    })),
-    ...found
-      .slice(0, TASKS_MAX)
-      .map((it) => ({ value: taskPath(it), label: it.title, detail: `Task · ${it.summary}` })),
-    ...records.options,
-  ].filter((it, at, all) => all.findIndex(({ value }) => value === it.value) === at);
+  const listed = [...pageOptions, ...taskOptions, ...records.options].filter(
+    (option, at, all) => all.findIndex((it) => it.value === option.value) === at,
+  );
   const options = exactFirst(listed, text, (it) => it.label);
+
   const open = ({ value }: PickerOption): void => {
     onClose();
     // The passport is a separate document.
     if (value.startsWith("/p/") && !isInChannel()) location.assign(value);
     else route(value);
   };
+
+  const recordsStatus = records.status ?? (options.length === 0 ? "Nothing matches." : undefined);
   return (
     <Dialog class="search-dialog" title="Search" onClose={onClose}>
       <Combobox
@@ -61,11 +66,7 @@ export function SearchDialog({
         example="A task, a name, or a part, batch or serial number"
         value={text}
         options={options}
-        status={
-          tasks.status === "loading"
-            ? "Searching…"
-            : (records.status ?? (options.length === 0 ? "Nothing matches." : undefined))
-        }
+        status={tasks.status === "loading" ? "Searching…" : recordsStatus}
         onChange={setText}
         onChoose={open}
       />

@@ -47,9 +47,18 @@ function curveThrough(points: readonly Point[]): string {
   return steps.join("");
 }
 
+function arrowText(movements: ReturnType<typeof groupSupplyChain>["arrows"][number]["movements"]): string {
+  const [kind, other] = new Set(movements.map((it) => it.kind));
+  const isNamed =
+    other === undefined && (kind === "removed" || kind === "notAccepted" || kind === "cameBack");
+  const total = movements.every((it) => it.quantity === 0) ? "Reversed or returned" : totalText(movements);
+  return isNamed ? humanize(kind) : total;
+}
+
 function layOut(chain: SupplyChain) {
   const grouped = groupSupplyChain(chain);
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ ...SPACING });
+
   // The layout writes the positions into these objects.
   const boxes = grouped.boxes.map((box) => {
     const texts = textsOf(box, chain);
@@ -58,12 +67,9 @@ function layOut(chain: SupplyChain) {
     graph.setNode(box.first.key, placed);
     return placed;
   });
+
   const arrows = grouped.arrows.map(({ from, to, movements }) => {
-    const [kind, other] = new Set(movements.map((it) => it.kind));
-    const isNamed =
-      other === undefined && (kind === "removed" || kind === "notAccepted" || kind === "cameBack");
-    const total = movements.every((it) => it.quantity === 0) ? "Reversed or returned" : totalText(movements);
-    const text = isNamed ? humanize(kind) : total;
+    const text = arrowText(movements);
     const label: EdgeLabel = {
       width: LABEL.character * (text.length + 1),
       height: LABEL.height,
@@ -72,7 +78,9 @@ function layOut(chain: SupplyChain) {
     graph.setEdge(from.first.key, to.first.key, label);
     return { from, to, text, label };
   });
+
   layout(graph);
+
   /** The middle of the box's top or bottom, whichever faces the label. */
   const portOf = ({ first }: ChainBox, label: EdgeLabel): Point => {
     const { x = 0, y = 0, height } = graph.node(first.key);
@@ -97,9 +105,11 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
   const [frameWidth, setFrameWidth] = useState(size.width);
   const [open, setOpen] = useState<ChainBox>();
   const [active, setActive] = useState<ChainBox>();
+
   const zoomTo = (wanted: number, min = ZOOM.min) => setZoom(Math.max(min, Math.min(ZOOM.max, wanted)));
   const fitFrame = (min?: number) => zoomTo(Math.min(1, frameWidth / size.width), min);
   const rootX = boxes.find((it) => it.box.first === chain.root)?.x ?? 0;
+
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([it]) => setFrameWidth(it?.contentRect.width ?? 0));
     if (frame.current) observer.observe(frame.current);
@@ -110,6 +120,7 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
   useLayoutEffect(() => {
     frame.current?.scrollTo({ left: rootX * zoom - frameWidth / 2 });
   }, [rootX, zoom, frameWidth]);
+
   return (
     <div class="stack-tight">
       <div class="chain-frame" ref={frame}>

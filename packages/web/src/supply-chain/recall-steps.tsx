@@ -73,12 +73,15 @@ export function Customers({ chain }: StepProps) {
 
 export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps) {
   const canSend = useCanSend("lot.quarantine");
+
   // A total of the stock that was found would hide the stock that was not.
   const isComplete = chain.gaps.length === 0;
+
   const having = (...statuses: string[]) => stock.filter((it) => statuses.includes(it.record?.status ?? ""));
   const open = having("OPEN");
   const held = having("QUARANTINED", "BLOCKED");
   const others = having("OFFERED", "MADE", "LIVE");
+
   const total = isComplete ? stockText(stock) : "The trace is incomplete, so more stock may be affected.";
   return (
     <Card title="Your stock" description={stock.length === 0 && isComplete ? "None was found." : total}>
@@ -140,15 +143,18 @@ function Progress({ recall, chain }: { readonly recall: string; readonly chain: 
 export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {
   const canSend = useCanSend("recall.open");
   const isStaff = useWorkplace() !== undefined;
+
   const marks = affected.flatMap(recallsOf);
   const remaining = products.filter((it) => recallsOf(it).length === 0);
   const isRecalled = marks.length > 0 && remaining.length === 0;
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
   // The progress of the goods that are recalled so far would hide those that are not.
   const hasProgress = isRecalled && chain.gaps.length === 0;
+
   const scope = scopeText(chain, sources);
   const isBought = chain.root.kind !== "shipment" && !sources.includes(chain.root);
   const suppliers = [...chain.nodes.values()].filter((it) => isBought && it.kind === "supplier");
+
   return (
     <Card title={recalls.length > 0 ? countOf(recalls.length, "open recall") : "Recall"} description={scope}>
       {marks.length > 0 && !isRecalled && (

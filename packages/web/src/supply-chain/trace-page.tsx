@@ -63,6 +63,7 @@ function Trace({ text, isSingleLot }: { readonly text: string; readonly isSingle
   // A trace takes many requests, so it is not repeated for each block.
   const load = useRead((client) => readPage(client, text, { limit, isSingleLot }), [limit]);
   if (load.status !== "done") return <PendingPage title={TITLE} load={load} />;
+
   const { goods, chain, impact, namesakes } = load.value;
   const { root, gaps } = chain;
   const hasOutsidePartner = [...chain.nodes.values()].some(
@@ -70,6 +71,7 @@ function Trace({ text, isSingleLot }: { readonly text: string; readonly isSingle
   );
   const fixed = { goods, limit: `${limit}`, isSingleLot: isSingleLot ? "true" : "" };
   const step = { chain, impact, fixed, onDone: load.reload };
+
   return (
     <Page
       title={`${TITLE} of ${root.name}`}

@@ -113,31 +113,29 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [openName, setOpenName] = useState<string>();
   const start = useStartTask();
+
   const { fixed = {} } = props;
   const [first] = tasks;
   const isPermitted = useIsPermitted();
   if (!tasks.some((it) => it.operations.length === 0 || isPermitted(it))) return null;
+
   // The dialog stays open if one of the page's own controls replaces the task.
   const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(
     ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
   );
+  const needsDialog = hasForm || note !== undefined || tasks.length > 1;
+
   const close = () => setOpenName(undefined);
   const onDone = (report: TaskResult): void => {
     close();
     props.onDone?.(report);
   };
+
   const options = tasks.map((it) => ({ value: it.name, label: it.title, hint: `${it.summary}.` }));
   return (
     <>
-      <Button
-        {...props}
-        onClick={() =>
-          hasForm || note !== undefined || tasks.length > 1
-            ? setOpenName(first.name)
-            : start(first, fixed, props)
-        }
-      >
+      <Button {...props} onClick={() => (needsDialog ? setOpenName(first.name) : start(first, fixed, props))}>
         {children ?? first.title}
       </Button>
       {open && (
@@ -179,9 +177,11 @@ export function RecordTasks<K, V>({
   const client = useClient();
   const me = useMe();
   const idText = `${toJson(entity.key, id)}`;
+
   // The page reads its record again after each block. The buttons stay while their tasks are checked again.
   const latest = useRef(record);
   latest.current = record;
+
   const read = async () => {
     if (me === undefined || !(id instanceof Uint8Array)) return [];
     const viewer = await viewerOf(client);
@@ -193,24 +193,28 @@ export function RecordTasks<K, V>({
     });
     return (await Promise.all(fitting)).flat();
   };
+
   const load = useLoad(read, [client, idText]);
   useEffect(load.reload, [record]);
+
   const isPermitted = useIsPermitted();
   const available = valueOfLoad(load)?.filter((it) => isPermitted(it.task)) ?? [];
+  const primaryFirst = available.toSorted(
+    (a, b) => Number(primary.includes(b.task)) - Number(primary.includes(a.task)),
+  );
+
   return (
     <>
-      {available
-        .toSorted((a, b) => Number(primary.includes(b.task)) - Number(primary.includes(a.task)))
-        .map(({ task, fixed }) => (
-          <TaskButton
-            {...props}
-            key={task.name}
-            task={task}
-            fixed={fixed}
-            currency={currencyOfRecord(record)}
-            variant={primary.includes(task) ? "primary" : undefined}
-          />
-        ))}
+      {primaryFirst.map(({ task, fixed }) => (
+        <TaskButton
+          {...props}
+          key={task.name}
+          task={task}
+          fixed={fixed}
+          currency={currencyOfRecord(record)}
+          variant={primary.includes(task) ? "primary" : undefined}
+        />
+      ))}
     </>
   );
 }

@@ -52,6 +52,7 @@ function OptionsControl({ field, load, ...props }: OptionsProps) {
   // A link can set a value that is not listed. The user must see it, because the task receives it.
   const unlisted = chosen.filter((it) => it !== "" && !loaded?.some(({ value }) => value === it));
   const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
+
   if (!field.options.isList) {
     return (
       <Select
@@ -60,6 +61,7 @@ function OptionsControl({ field, load, ...props }: OptionsProps) {
       />
     );
   }
+
   const values = options.map((it) => it.value);
   const toggle = (value: string, isSet: boolean) =>
     props.onChange(values.filter((it) => (it === value ? isSet : chosen.includes(it))).join("\n"));
@@ -75,6 +77,7 @@ function OptionsControl({ field, load, ...props }: OptionsProps) {
 function FieldControl({ field, editor, entries, onChange, currency, goods, required, error }: ControlProps) {
   const { label, isList = false, defaultText = "" } = field.options;
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
+
   const shared = { label, hint: formHint(field, editor), required, error };
   const text = {
     ...shared,
@@ -83,6 +86,7 @@ function FieldControl({ field, editor, entries, onChange, currency, goods, requi
     example: defaultText,
     currency: currency ?? (codes.length === 1 ? codes.join() : ""),
   };
+
   if (editor.kind === "provided") return null;
   if (editor.kind === "file") {
     const accept = editor.accept === undefined ? {} : { accept: editor.accept };
@@ -159,20 +163,24 @@ export function useTaskFields(
   const [entered, setEntered] = useState(initial);
   const [error, setError] = useState<FieldError>();
   useEffect(() => error && focusError(), [error]);
+
   const showsErrors = new Set<string>();
   const all = { ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
   const listOf = (name: string): readonly Entry[] => [all[name] ?? []].flat();
+
   const set: TaskFields["set"] = (name, value) => {
     setEntered((before) => ({ ...before, [name]: value }));
     setError(undefined);
   };
+
   const [chosen] = listOf("currency");
-  const unit = typeof chosen === "string" && chosen !== "" ? chosen : currency;
+  const formCurrency = typeof chosen === "string" && chosen !== "" ? chosen : currency;
   const render = (...shown: readonly string[]) =>
     shown.map((name) => {
       const field = task.input[name];
       if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
+
       const offered = choices?.[name];
       const editor: Editor = offered ? { kind: "options", load: () => offered } : editorOf(field, all);
       if (!["provided", "flag", "currency"].includes(editor.kind)) showsErrors.add(name);
@@ -181,7 +189,7 @@ export function useTaskFields(
           key={name}
           field={field}
           entries={listOf(name)}
-          currency={unit}
+          currency={formCurrency}
           goods={name === "quantity" ? listOf(recordFieldOf(task)?.name ?? "").join() : undefined}
           editor={editor}
           error={error?.field === name ? capitalize(error.text) : undefined}
@@ -190,6 +198,7 @@ export function useTaskFields(
         />
       );
     });
+
   const renderRest = (...except: readonly string[]) => {
     const rest = names.filter((it) => !except.includes(it) && isShown(task, it, fixed));
     return [...Map.groupBy(rest, (it) => task.input[it]?.options.section)].map(([section, members]) =>
@@ -207,6 +216,7 @@ export function useTaskFields(
       ),
     );
   };
+
   const trimmed = (name: string) => listOf(name).map((it) => (typeof it === "string" ? it.trim() : it));
   const entries = Object.fromEntries(names.map((it) => [it, trimmed(it)]));
   const showError = (thrown: unknown): boolean => {
@@ -214,5 +224,6 @@ export function useTaskFields(
     setError(found);
     return found !== undefined && showsErrors.has(found.field);
   };
+
   return { entries, showError, set, render, renderRest };
 }

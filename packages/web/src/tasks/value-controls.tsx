@@ -120,11 +120,13 @@ export function Rows({
   const split = (text: string): Cells =>
     text === "" && rowsMin === 0 ? [] : text.split("\n").map((it) => splitRow(columns, it));
   const join = (cells: Cells) => cells.map((it) => joinRow(columns, it)).join("\n");
+
   const [rows, setRows] = useParts(props.value, split, join);
   const change = (next: Cells): void => {
     setRows(next);
     props.onChange(join(next));
   };
+
   return (
     <Group {...props}>
       {rows.map((row, index) => (

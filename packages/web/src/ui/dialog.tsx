@@ -13,19 +13,23 @@ interface DialogProps {
 export function Dialog({ title, onClose, class: name = "", children }: DialogProps) {
   const ref = useRef<HTMLDialogElement>(null);
   const id = useId();
+
   useLayoutEffect(() => {
     const dialog = ref.current;
     dialog?.showModal();
     return () => dialog?.close();
   }, []);
+
   const cancel = (event: Event): void => {
     // A file input inside the dialog also sends this event.
     if (event.target !== ref.current) return;
     event.preventDefault();
     onClose();
   };
+
   // A browser closes the dialog on a second Escape, even if the first one was prevented.
   const reopen = (): void => ref.current?.showModal();
+
   return (
     <dialog ref={ref} class={`dialog ${name}`} aria-labelledby={id} onCancel={cancel} onClose={reopen}>
       <div class="stack">

@@ -33,9 +33,11 @@ export function ModelUpload({ initial, onChange }: ModelUploadProps) {
     valueOfLoad(load)?.model.measurements,
     file === initial?.file ? initial?.unit : undefined,
   );
+
   useLayoutEffect(() => {
     onChange(file && size?.geometry && { file, unit: size.unit, measurements: size.geometry });
   }, [file, size]);
+
   return (
     <div class="stack">
       <DropZone

@@ -77,6 +77,7 @@ function Stage({
 }) {
   const stage = useRef<HTMLDivElement>(null);
   const [scene, setScene] = useState<ModelScene | "unsupported">();
+
   useLayoutEffect(() => {
     try {
       const shown = stage.current === null ? undefined : show(stage.current, mesh);
@@ -86,13 +87,16 @@ function Stage({
       return setScene("unsupported");
     }
   }, [mesh, show]);
+
   const colour = useContext(PreviewColour);
   useLayoutEffect(() => {
     if (scene !== "unsupported") scene?.paint(colourNamed(colour));
   }, [scene, colour]);
+
   if (scene === "unsupported") {
     return <Notice title="This browser cannot show 3D models">WebGL is turned off or missing.</Notice>;
   }
+
   return (
     <>
       <div ref={stage} class="model-stage" role="img" aria-label={label} />

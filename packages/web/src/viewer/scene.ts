@@ -43,6 +43,7 @@ function geometryOf(triangles: Triangles): BufferGeometry {
 export function showModel(stage: HTMLElement, triangles: Triangles): ModelScene {
   const renderer = new WebGLRenderer({ antialias: true, alpha: true });
   renderer.setPixelRatio(Math.min(devicePixelRatio, PIXEL_RATIO_MAX));
+
   const material = new MeshStandardMaterial({
     color: COLOUR,
     roughness: 0.55,
@@ -50,14 +51,17 @@ export function showModel(stage: HTMLElement, triangles: Triangles): ModelScene 
     side: DoubleSide,
   });
   const model = new Mesh(geometryOf(triangles), material);
+
   const camera = new PerspectiveCamera(FIELD_OF_VIEW_DEGREES, 1, 0.1, 2 * DISTANCE_MAX);
   camera.position.set(...CAMERA_START);
   const headlight = new DirectionalLight(0xffffff, 2.2);
   headlight.position.set(-3, 4, 1);
   const scene = new Scene().add(model, camera.add(headlight), new HemisphereLight(0xffffff, 0x555a66, 1.3));
+
   const controls = new OrbitControls(camera, renderer.domElement);
   controls.minDistance = DISTANCE_MIN;
   controls.maxDistance = DISTANCE_MAX;
+
   const draw = () => renderer.render(scene, camera);
   controls.addEventListener("change", draw);
   const resizing = new ResizeObserver(() => {
@@ -66,8 +70,10 @@ export function showModel(stage: HTMLElement, triangles: Triangles): ModelScene 
     camera.updateProjectionMatrix();
     draw();
   });
+
   resizing.observe(stage);
   stage.append(renderer.domElement);
+
   return {
     turn(sideways, upwards) {
       controls.rotateLeft(sideways);

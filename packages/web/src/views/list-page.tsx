@@ -32,22 +32,20 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
   const kind = kindOf(entity);
   const { shape } = entity.value;
   const fields = shape.kind === "tuple" ? shape.fields : {};
+
+  const detailColumn = (name: string, fieldShape: (typeof fields)[string]): AnyColumn => ({
+    header: humanize(name),
+    wideOnly: true,
+    cell({ record }) {
+      const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
+      if (json[name] === undefined) return false;
+      return <Value shape={fieldShape} json={json[name]} context={unitsOf(fields, json, {})} />;
+    },
+  });
   const details = Object.entries(fields)
     .filter(([name]) => name !== "status" && entity.columns.includes(name))
-    .map(
-      ([name, of]): AnyColumn => ({
-        header: humanize(name),
-        wideOnly: true,
-        cell({ record }) {
-          const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
-          return (
-            json[name] !== undefined && (
-              <Value shape={of} json={json[name]} context={unitsOf(fields, json, {})} />
-            )
-          );
-        },
-      }),
-    );
+    .map(([name, fieldShape]) => detailColumn(name, fieldShape));
+
   const plural = entity.path.replaceAll("-", " ");
   return listPage({
     entity,

@@ -47,21 +47,25 @@ export function RecordActions({ id, domains, view }: ActionProps) {
   const [showsAll, setShowsAll] = useState(false);
   const isPermitted = useIsPermitted();
   const read = async (client: TaskClient) => tasksForRecord(client, id, await enabledTasks(domains));
+  const load = useLiveRead(read);
+
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
     if (hiddenTasks.includes(task) || !isPermitted(task)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";
     return (frequentTasks?.includes(task) ?? true) ? "frequent" : "rare";
   };
-  const button = (it: Awaited<ReturnType<typeof read>>[number]) => (
+
+  const button = (offer: Awaited<ReturnType<typeof read>>[number]) => (
     <TaskButton
-      {...it}
-      key={it.task.name}
-      variant={groupOf(it) === "primary" ? "primary" : undefined}
+      {...offer}
+      key={offer.task.name}
+      variant={groupOf(offer) === "primary" ? "primary" : undefined}
       provide={provideNewKey}
     />
   );
+
   return (
-    <Loaded load={useLiveRead(read)} inline>
+    <Loaded load={load} inline>
       {(tasks) => {
         const { primary = [], frequent = [], rare = [] } = Object.groupBy(tasks, groupOf);
         return (

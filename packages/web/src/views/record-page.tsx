@@ -136,20 +136,24 @@ export function RecordPage() {
   const prefix = entityOfId(id)?.kind;
   const isValid = prefix !== undefined || isCurrencyCode(id);
   const { describe, read, tasksOf, hasPassport } = declaredKind(id) ?? {};
+
   const isExplorer = path.startsWith("/explorer/");
   const back = isExplorer ? { href: "/explorer", label: "Explorer" } : listOf(id);
   const noun = capitalize(isValid ? recordKindOf(id) : "record");
   useMenuItem(back.href);
+
   const load = useLiveRead(async (client: TaskClient) => {
     if (!isValid) return undefined;
     const [record, actions] = await Promise.all([
       readRecordDetails(client, id),
       RECORD_ACTIONS.render({ id }),
     ]);
-    const declared =
-      record && (read ? await viewOfRead(client, await read(), id) : await describe?.(client, id, me));
-    return record && { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
+    if (record === undefined) return undefined;
+
+    const declared = read ? await viewOfRead(client, await read(), id) : await describe?.(client, id, me);
+    return { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
   });
+
   const { record, declared, actions, name = noun } = valueOfLoad(load) ?? {};
   if (record === undefined) {
     return (
@@ -162,13 +166,16 @@ export function RecordPage() {
       </Page>
     );
   }
+
   const hasOwnPage = declared === undefined && recordHref(id) !== recordPath(id);
   if (hasOwnPage && !isExplorer) return <Redirect to={recordHref(id)} />;
+
   const view: RecordView = { ...declared, ...(isExplorer && { history: undefined, frame: undefined }) };
   const status = statusOfRecord(record.json);
   const badge = view.status ?? (status && <RecordStatus status={status} />);
   const columns = <Columns id={id} record={record} view={view} />;
   if (view.frame) return view.frame(columns);
+
   return (
     <Page title={name} badge={badge} description={view.description ?? noun} back={back}>
       <div class="row record-actions">

@@ -75,6 +75,7 @@ export function TasksPage() {
   const { traits, isMine } = useTaskFilter();
   const only = useRoute().query["show"];
   const isSearching = search.trim() !== "";
+
   const common = (tasks: readonly AnyTask[]) => {
     const groups = groupTasks(COMMON_TASKS, tasks.filter(isMine), traits);
     const chosen = groups.filter((it) => it.title === only);
@@ -89,6 +90,7 @@ export function TasksPage() {
       </div>
     );
   };
+
   return (
     <Page
       title="Tasks"
@@ -157,11 +159,13 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
   const [report, setReport] = useState<TaskResult>();
   // A new key empties the form, so that nobody sends a request twice.
   const [requests, setRequests] = useState(0);
+
   const page = ownPageOf(task.name);
   // A file control cannot show a preset that a link has chosen.
   const initial = Object.fromEntries(
     Object.entries(query).filter(([name]) => task.input[name]?.kind.control.kind !== "file"),
   );
+
   const form = () => (
     <Card>
       {page === undefined ? (
@@ -177,6 +181,7 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
       )}
     </Card>
   );
+
   const [lead = "", ...paragraphs] = task.details?.split("\n\n") ?? [];
   return (
     <Page title={task.title} description={`${task.summary}. ${lead}`} back={BACK} narrow>

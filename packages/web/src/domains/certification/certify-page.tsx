@@ -16,20 +16,19 @@ const FIELD = {
   isWanted: (code: string) => /(piece|lot|unit)1/.test(code),
 };
 
+function resultsTitle(text: string, count: number): string {
+  if (text === "") return "Recent batches and lots";
+  return count > 0 ? "Results" : `Nothing found for "${text}"`;
+}
+
 export function CertifyPage() {
   const [text, setText] = useState("");
+
   const results = ({ labelled, items }: Awaited<ReturnType<typeof findGoods>>) => {
     if (labelled !== undefined) return <Redirect to={recordPath(labelled)} />;
+
     return (
-      <Card
-        title={
-          text === ""
-            ? "Recent batches and lots"
-            : items.length > 0
-              ? "Results"
-              : `Nothing found for "${text}"`
-        }
-      >
+      <Card title={resultsTitle(text, items.length)}>
         {items.map(({ id, name, title, createdAt }) => (
           <p key={id} class="row-between small">
             <span>
@@ -46,6 +45,7 @@ export function CertifyPage() {
       </Card>
     );
   };
+
   return (
     <Page narrow title="Certify a batch" description="Open the batch, then issue or revoke a certificate.">
       <SignedIn to="certify a batch">

@@ -33,17 +33,21 @@ export async function readChannelView(
 ): Promise<ChannelView> {
   const id = parseId("chan", text);
   const channelChain = savedChannel(id);
-  const [main, reader, attempt] = await Promise.all([
+
+  const [main, reader, connectionOrError] = await Promise.all([
     connectionOn(mainChain, own),
     readerOn(mainChain, own),
     channelChain && connectionOn(channelChain, own).catch((error: Error) => error.message),
   ]);
-  const channel = typeof attempt === "string" ? undefined : attempt;
+  const hasFailed = typeof connectionOrError === "string";
+  const channel = hasFailed ? undefined : connectionOrError;
+
   const [summary, disclosed] = await Promise.all([
     readChannelSummary({ main: reader, channel: channel?.client }, id),
     readListing(reader.api, disclosures, { of: idToText("chan", id) }),
   ]);
-  const nodeError = typeof attempt === "string" ? attempt : summary.channelError;
+  const nodeError = hasFailed ? connectionOrError : summary.channelError;
+
   return {
     summary,
     mainChain,

@@ -77,9 +77,15 @@ export function BalanceCard({ view, currency }: Omit<TransferProps, "direction">
 
 type Row = PendingTransfer & { readonly kind: string };
 
+function pendingTitle({ main, channel }: ChannelView["summary"]): string {
+  if (main.pending === undefined) return "Pending withdrawals";
+  return channel?.pending === undefined ? "Pending deposits" : "Pending transfers";
+}
+
 export function PendingTransfers({ view: { summary } }: { readonly view: ChannelView }) {
   const { main, channel } = summary;
   if (main.pending === undefined && channel?.pending === undefined) return null;
+
   const rows: readonly Row[] = [
     ...(main.pending ?? []).map((it) => ({ ...it, kind: "Deposit" })),
     ...(channel?.pending ?? []).map((it) => ({ ...it, kind: "Withdrawal" })),
@@ -90,15 +96,12 @@ export function PendingTransfers({ view: { summary } }: { readonly view: Channel
     { header: "Amount", cell: (it) => moneyText(summary, it.amount, it.currency), number: true },
     { header: "Deadline", cell: (it) => <Time value={it.deadline} relative />, wideOnly: true },
   ];
-  const scope =
-    main.pending === undefined ? "withdrawals" : channel?.pending === undefined ? "deposits" : "transfers";
+  const title = pendingTitle(summary);
+
   return (
-    <Card
-      title={`Pending ${scope}`}
-      description="A relayer delivers each one, or refunds it after its deadline."
-    >
+    <Card title={title} description="A relayer delivers each one, or refunds it after its deadline.">
       <Table
-        label={`Pending ${scope}`}
+        label={title}
         columns={columns}
         rows={rows}
         keyOf={(it) => `${it.kind} ${it.seq}`}

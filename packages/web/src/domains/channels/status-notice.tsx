@@ -17,6 +17,7 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
   const { name, status, closesAt, closure } = record;
   const now = useClient().now();
   const relay = <code>touchmark channel relay {name}</code>;
+
   if (status === "PROPOSED") {
     return (
       <Notice title={`Waiting for ${countOf(unclaimed.length, "founding member")}`}>
@@ -24,6 +25,7 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
       </Notice>
     );
   }
+
   if (status === "CLOSING" && closesAt !== undefined) {
     return (
       <Notice tone="warning" title="A member has requested the closure">
@@ -32,11 +34,13 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
       </Notice>
     );
   }
+
   if (closure !== undefined && status === "SETTLED") {
     return (
       <Notice title={CLOSURE_REASONS[closure.reason]}>Its pool has been paid out on the main chain.</Notice>
     );
   }
+
   if (closure !== undefined) {
     return (
       <Notice tone="warning" title={CLOSURE_REASONS[closure.reason]}>
@@ -46,6 +50,7 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
       </Notice>
     );
   }
+
   if (now <= anchorExpiry) return null;
   return (
     <Notice tone="warning" title="The anchor is overdue">

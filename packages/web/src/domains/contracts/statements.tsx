@@ -57,12 +57,19 @@ export function Statements({ page }: Pick<StatementsProps, "page">) {
   const client = useClient();
   const [count, setCount] = useState(STATEMENTS_PAGE);
   const total = page.contract.account?.statements ?? 0;
+
   // A statement never changes, so they are read again only when there is a new one.
   const load = useLoad(
     () => readContractStatements(client, page.id, page.contract, count),
     [client, total, count],
   );
   if (total === 0) return null;
+
+  const allRows = async () => {
+    const all = await readContractStatements(client, page.id, page.contract, total);
+    return { items: all.toReversed() };
+  };
+
   return (
     <Loaded load={load}>
       {(statements) => (
@@ -73,9 +80,7 @@ export function Statements({ page }: Pick<StatementsProps, "page">) {
               label="Statements"
               columns={webColumns(STATEMENT_COLUMNS, statements)}
               rows={statements.toReversed()}
-              allRows={async () => ({
-                items: (await readContractStatements(client, page.id, page.contract, total)).toReversed(),
-              })}
+              allRows={allRows}
               keyOf={(it) => it.number}
             />
             {count < total && (

@@ -1,6 +1,6 @@
 /** A version's open contest, and the consent of a payee to be shown as its author. */
 
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/internal/designs";
@@ -19,14 +19,17 @@ export function Authorship({
   onDone,
 }: DesignView & { readonly onDone: () => void }) {
   const me = useMe();
-  const isAmong = (ids: readonly Id<"acct">[]) => me !== undefined && ids.some((it) => equalBytes(it, me.id));
   const describe = async (client: TaskClient) => contest && (await describeContest(client, contest));
   const state = valueOfLoad(useRead(describe, [idText, contest?.until]));
+
+  const isUnconfirmedAuthor =
+    me !== undefined && version.unconfirmedAuthors.some((it) => equalBytes(it, me.id));
   const button = (task: AnyTask) => (
     <div class="row">
       <RecordTasks small tasks={[task]} entity={designVersions} id={id} record={version} onDone={onDone} />
     </div>
   );
+
   return (
     <>
       {version.status === "CONTESTED" && (
@@ -36,7 +39,7 @@ export function Authorship({
           {button(appealContest)}
         </Notice>
       )}
-      {isAmong(version.unconfirmedAuthors) && (
+      {isUnconfirmedAuthor && (
         <Notice title="The publisher named you as an author">
           You are shown as an author only if you agree.
           {button(confirmAuthorship)}

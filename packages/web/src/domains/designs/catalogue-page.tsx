@@ -47,16 +47,21 @@ export function CataloguePage() {
   const client = useClient();
   const { query, url, linkTo } = useSearchQuery();
   const found = useLoad(() => findDesigns(client, query), [client, url]);
+
   const storefronts = useSlot(STOREFRONT);
   const storefront = valueOfLoad(storefronts)?.[0];
+  const isDesigner = useMe()?.roles.includes("designer");
+
   const actions = (
     <>
-      {useMe()?.roles.includes("designer") && <ButtonLink href="/publish">Publish a design</ButtonLink>}
+      {isDesigner && <ButtonLink href="/publish">Publish a design</ButtonLink>}
       {storefront && <storefront.Actions />}
     </>
   );
+
   // Otherwise the filters would move when the slot arrives.
   if (storefronts.status === "loading") return <Loading />;
+
   return (
     <Page
       title={catalogueName()}

@@ -28,22 +28,22 @@ const DOWNLOAD_TIMEOUT_MS = 3_600_000;
 
 export function DesignFile({ page: { version, metadata, files, content, access } }: DesignView) {
   const me = useMe();
+
   const attached = files.find((it) => it.role === "content");
   const terms = files.find((it) => it.role === "terms");
   const name = metadata?.file.name ?? "design";
   const isOpen = version.policy === "open";
+
+  const { termsCode } = version;
+  const isStandardLicence = termsCode !== "proprietary" && termsCode !== "unspecified";
+
   return (
     <Card title="Design file" description={policyOf(version.policy)?.hint}>
       <Details
         items={[
           ["File", <bdi>{name}</bdi>],
           ["File size", content && formatSize(content.size)],
-          [
-            "Licence",
-            version.termsCode === "proprietary" || version.termsCode === "unspecified"
-              ? capitalize(version.termsCode)
-              : version.termsCode,
-          ],
+          ["Licence", isStandardLicence ? termsCode : capitalize(termsCode)],
           [
             "Access fee",
             access?.fee && (

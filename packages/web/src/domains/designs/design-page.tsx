@@ -61,6 +61,7 @@ export function DesignPage() {
     },
     [idText],
   );
+
   const back = { href: "/", label: catalogueName() };
   const view = valueOfLoad(load);
   if (view?.page.version.part) return <Redirect to={`/records/${view.idText}`} />;
@@ -71,6 +72,7 @@ export function DesignPage() {
       </Page>
     );
   }
+
   const byline = view && (
     <>
       by <ParticipantLink id={view.page.design.owner} />
@@ -89,6 +91,7 @@ function Sections(view: SectionsProps) {
   const offers = useOffers(view);
   const sections = useSlot(DESIGN_BUYING);
   if (view.page.version.status === "RETIRED") return <Layout view={view} />;
+
   const withPrices = (parts: BuyingParts) => (
     <Layout view={view} {...parts} other={<OtherWaysToOrder {...view} offers={offers} />} />
   );
@@ -99,6 +102,7 @@ function Sections(view: SectionsProps) {
       other={<Offers {...view} offers={offers} />}
     />
   );
+
   return (
     <Loaded load={sections}>
       {([Buying]) =>
@@ -233,19 +237,25 @@ function OpenModel({
   );
 }
 
+function Description({ text }: { readonly text: string }) {
+  if (text === "") return <p class="muted">The designer gave no description.</p>;
+  return (
+    <p class="prose" dir="auto">
+      {text}
+    </p>
+  );
+}
+
 function About({ page: { metadata, files } }: DesignView) {
   const listing = files.find((it) => it.role === "listing");
   const { description = "", tags = [] } = metadata ?? {};
+
   return (
     <Card title="About this design">
       {listing ? (
         <Confidential find={() => listing.file} label="Show the confidential title and description" />
-      ) : description === "" ? (
-        <p class="muted">The designer gave no description.</p>
       ) : (
-        <p class="prose" dir="auto">
-          {description}
-        </p>
+        <Description text={description} />
       )}
       {tags.length > 0 && (
         <ul class="row" aria-label="Tags">

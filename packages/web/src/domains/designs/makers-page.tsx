@@ -49,20 +49,19 @@ export function MakersPage() {
   const client = useClient();
   const { query, url } = useSearchQuery();
   const { submit, text } = useSearchForm();
-  const search = (after: string | undefined, limit = SEARCH_PAGE_MAX) => {
-    const [process, material, region] = ["process", "material", "region"].map(
-      (it) => query[it]?.trim() || undefined,
-    );
-    return client.api.call(searchMakers, {
-      process,
-      material,
-      region: region?.toUpperCase(),
+
+  const filter = (name: string) => query[name]?.trim() || undefined;
+  const search = (after: string | undefined, limit = SEARCH_PAGE_MAX) =>
+    client.api.call(searchMakers, {
+      process: filter("process"),
+      material: filter("material"),
+      region: filter("region")?.toUpperCase(),
       after,
       limit,
     });
-  };
   const found = useLoad(() => search(query["after"], MAKERS_PER_PAGE).catch(ignoreDenial), [client, url]);
   if (found.status === "done" && found.value === undefined) return <MakerNames />;
+
   const empty = (
     <EmptyCard
       icon={Factory}
@@ -72,6 +71,7 @@ export function MakersPage() {
       A maker appears here once it has an active machine that meets every filter.
     </EmptyCard>
   );
+
   return (
     <Page
       title="Makers"

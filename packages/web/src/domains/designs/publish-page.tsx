@@ -102,7 +102,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   const start = useStartTask();
   const [policy, setPolicy] = useState<Version["policy"]>("licensed");
   const [deviation, setDeviation] = useState("");
-  const isMeasured = files.size !== undefined;
+
   const images = files.images.map((it, at) => ({
     name: `picture-${at + 1}.${extensionOf(it.type)}`,
     source: blobSource(it),
@@ -122,13 +122,17 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
     required: policy === "open" ? [] : ["price"],
     choices: { remix: REMIX_RULES, licence: LICENCES },
   });
+
   const choose = (file: File): void => {
     const title = [fields.entries["title"]].flat().join("");
-    if (title === titleOf(files.file?.name ?? "") || title === "") fields.set("title", titleOf(file.name));
+    const isDefaultTitle = title === titleOf(files.file?.name ?? "") || title === "";
+    if (isDefaultTitle) fields.set("title", titleOf(file.name));
     files.choose(file);
   };
-  const overall = isMeasured && deviation.trim() !== "" ? `±${deviation.trim()}mm` : [];
-  const tolerances = [overall, fields.entries["tolerances"] ?? []].flat();
+
+  const isMeasured = files.size !== undefined;
+  const sizeTolerance = isMeasured && deviation.trim() !== "" ? `±${deviation.trim()}mm` : [];
+  const tolerances = [sizeTolerance, fields.entries["tolerances"] ?? []].flat();
   const publish = () =>
     start(
       createDesign,
@@ -139,6 +143,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
         onDone: (report) => route(`/designs/${report.fields["version"]}`),
       },
     );
+
   return (
     <Form onSubmit={publish}>
       {parent && <Original {...parent} />}

@@ -24,11 +24,13 @@ export const describe: Describe<"file"> = async (client, id, me) => {
   const isOwner = isMe(me, owner);
   const isLive = record.status === "LIVE";
   const isEncrypted = record.plainDigest !== undefined;
+
   const [name, use, canRead] = await Promise.all([
     fileTitle(client, file),
     fileUseOf(client, file),
     me !== undefined && (!isEncrypted || mayReadFile(client, file)),
   ]);
+
   const digest = bytesToHex(contentDigestOf(record));
   const view = recordView(showFile, file);
   return {

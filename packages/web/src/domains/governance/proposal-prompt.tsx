@@ -31,19 +31,25 @@ const UNIT_HINTS = {
   switch: "Enter 1 for yes or 0 for no.",
 } as const;
 
+function parameterOptions() {
+  const omitted = namesOnlyIn(disabledDomains.value, "parameter");
+  return PARAMETER_NAMES.filter((it) => !omitted.includes(it) && parameterOf(it).by !== "genesis")
+    .map((it) => ({ value: it, label: parameterLabel(it).label }))
+    .sort((a, b) => a.label.localeCompare(b.label));
+}
+
 function ParameterFields({ fields }: { readonly fields: TaskFields }) {
   const textOf = (name: string) => [fields.entries[name] ?? []].flat().join("");
   const parameter = PARAMETER_NAMES.find((it) => it === textOf("parameter")) ?? FIRST_PARAMETER;
   const row = valueOfLoad(useRead((client) => governance.readParameter(client, parameter), [parameter]));
-  const omitted = namesOnlyIn(disabledDomains.value, "parameter");
-  const options = PARAMETER_NAMES.filter((it) => !omitted.includes(it) && parameterOf(it).by !== "genesis")
-    .map((it) => ({ value: it, label: parameterLabel(it).label }))
-    .sort((a, b) => a.label.localeCompare(b.label));
+
+  const options = parameterOptions();
   const { unit } = parameterLabel(parameter);
   const isShortDuration = parameterOf(parameter).unit === "duration" && parameterOf(parameter).max <= MINUTE;
   const bounds =
     row &&
     `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}. The default is ${row.default}.`;
+
   return (
     <>
       <Select

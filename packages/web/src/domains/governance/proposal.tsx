@@ -30,21 +30,25 @@ export const describe: Describe<"prop"> = async (client, id, me) => {
   const shown = await showProposal(client, { proposal: id });
   const { record, effect, tally } = shown;
   const { action, status, proposer } = record;
+
   const parameter = parameterChangeOf(action)?.name;
+  const isSpending = action.kind === "fund.spend";
   const [title, current, document] = await Promise.all([
     proposalTitle(client, action),
     parameter && readParameter(client, parameter),
-    action.kind === "fund.spend"
+    isSpending
       ? getIfReadable(client, fileDigests, { registrant: proposer, digest: action.digest })
       : undefined,
   ]);
   const ballots = me && (await ballotsOf(client, { id, record }, tally));
-  const subject = action.kind === "fund.spend" ? action.to : "participant" in action && action.participant;
+
+  const subject = isSpending ? action.to : "participant" in action && action.participant;
   const justification = document ? (
     <a href={`/files/${idToText("file", document)}`}>Open the document</a>
   ) : (
-    action.kind === "fund.spend" && `Not published. Its SHA-256 is ${bytesToHex(action.digest)}`
+    isSpending && `Not published. Its SHA-256 is ${bytesToHex(action.digest)}`
   );
+
   const view = recordView(showProposal, shown);
   return {
     ...view,

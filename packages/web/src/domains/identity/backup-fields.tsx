@@ -19,10 +19,12 @@ const NOT_A_KEY = "This is not a Touchmark key file.";
 export function useBackupFields() {
   const [file, setFile] = useState<KeyFile | "invalid" | undefined>(undefined);
   const [passphrase, setPassphrase] = useState({ text: "", repeated: "" });
+
   const choose = async ([chosen]: readonly File[]): Promise<void> => {
     const text = chosen !== undefined && chosen.size <= KEY_FILE_BYTES_MAX ? await chosen.text() : "";
     setFile(chosen && (parseKeyFile(text) ?? "invalid"));
   };
+
   const unlock = async () => {
     if (typeof file !== "object") {
       throw new InputError(
@@ -30,6 +32,7 @@ export function useBackupFields() {
         "Choose another copy of your backup.",
       );
     }
+
     // Decrypting first stops a damaged file from replacing a good key.
     const secret = await unlockKey(file, passphrase.text, "Check it. If it is right, the backup is damaged.");
     const encrypted = isKeyFileEncrypted(file)
@@ -37,6 +40,7 @@ export function useBackupFields() {
       : await encryptKeyFile(secret, checkedPassphrase(passphrase));
     return { file: encrypted, unlocked: signerOf(secret) };
   };
+
   const isPlain = typeof file === "object" && !isKeyFileEncrypted(file);
   const fields = (
     <>
@@ -60,5 +64,6 @@ export function useBackupFields() {
       )}
     </>
   );
+
   return { fields, unlock };
 }

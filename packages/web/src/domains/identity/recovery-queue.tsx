@@ -24,12 +24,15 @@ function Item({ queued, chainId }: { readonly queued: QueuedRecovery; readonly c
   const request = { kind: "recovery", chainId, participant, key, proof, codeProof } as const;
   const start = useAction();
   const record = valueOfLoad(useLiveRead((client) => client.require(participants, participant)));
+
   const recover = () =>
     start({
       title: recoverAccount.title,
       success: "The recovery has started. A second registrar must confirm it.",
       run: (client) => recoverAccount(client, { request }),
     });
+
+  const canStart = record !== undefined && record.recovery === undefined;
   return (
     <li class="stack-tight">
       <h3>
@@ -45,7 +48,7 @@ function Item({ queued, chainId }: { readonly queued: QueuedRecovery; readonly c
         ]}
       />
       <div class="row">
-        {record !== undefined && record.recovery === undefined && (
+        {canStart && (
           <Button variant="primary" onClick={recover}>
             Start the recovery
           </Button>

@@ -14,16 +14,19 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
   const connection = useConnection();
   const [isOpen, setOpen] = useState(false);
   const [isSure, setSure] = useState(false);
+
   const close = (): void => {
     setOpen(false);
     setSure(false);
   };
+
   const remove = (): Promise<void> => {
     close();
     const isCurrent =
       connection?.key.kind === "stored" && connection.key.file.publicKey === stored.file.publicKey;
     return isCurrent ? signOutAndRemove(connection, stored) : removeKey(stored);
   };
+
   return (
     <>
       <Button variant="quiet" icon={Trash2} onClick={() => setOpen(true)}>

@@ -33,22 +33,27 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readSessionC
   const { stored, submitLabel = "Sign in", onDone, children, lengths, formats } = props;
   const [length, setLength] = useState(lengths[0]?.value ?? NO_SESSION.value);
   const [amounts, setAmounts] = useState<Readonly<Record<string, string>>>({});
+
   const duration = lengths.find((it) => it.value === length)?.duration;
   const amountOf = (code: string) => amounts[code] ?? DEFAULT_LIMIT;
+
+  const chosenLimits = (): SessionLimits | undefined => {
+    if (duration === undefined) return undefined;
+    return {
+      validFor: Duration.of(duration),
+      limits: formats.map((it) => ({
+        currency: it.code,
+        amount: parseMoney(amountOf(it.code).trim(), it),
+      })),
+    };
+  };
+
   const submit = async () => {
-    const limits: SessionLimits | undefined =
-      duration === undefined
-        ? undefined
-        : {
-            validFor: Duration.of(duration),
-            limits: formats.map((it) => ({
-              currency: it.code,
-              amount: parseMoney(amountOf(it.code).trim(), it),
-            })),
-          };
+    const limits = chosenLimits();
     const key = typeof stored === "function" ? await stored() : { stored, unlocked: undefined };
     if (key !== undefined) await signIn(key.stored, { limits, unlocked: key.unlocked, onDone });
   };
+
   return (
     <Form submitLabel={submitLabel} busyLabel="Working…" onSubmit={submit}>
       {children}

@@ -58,8 +58,10 @@ export function SignInPage() {
   const next = (query["next"] ?? "") + currentAddress().hash;
   const open = (page: string) => route(APP_PATH.test(page) ? page : "/home");
   const leave = () => open(next);
+
   // In a channel, this page also stands in for the page that a visitor asked for.
   if (isInChannel()) return <ChannelSignIn onDone={() => path === "/sign-in" && leave()} />;
+
   const registered = storedKeys.value.filter((it) => !isApplicant(it));
   const isApplying = registered.length < storedKeys.value.length;
   return (

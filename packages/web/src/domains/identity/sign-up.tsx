@@ -137,16 +137,20 @@ function CodeStep(props: CodeStepProps) {
   const [draft, bind] = useForm({ code: "", passphrase: { text: "", repeated: "" } });
   const [usesPasskey, setUsesPasskey] = useState(acceptsPasskeys(server));
   const { create, isWaiting } = useCreateAccount(props);
+
   const step = useRef<HTMLDivElement>(null);
   // This step replaces the button that had the focus.
   useEffect(() => step.current?.querySelector("input")?.focus(), []);
-  const submit = () =>
-    create(draft.code, usesPasskey ? undefined : checkedPassphrase(draft.passphrase)).catch(
-      (error: unknown) => {
-        if (error instanceof InputError && error.code === NO_PRF) setUsesPasskey(false);
-        throw error;
-      },
-    );
+
+  const fallBackToPassphrase = (error: unknown): never => {
+    if (error instanceof InputError && error.code === NO_PRF) setUsesPasskey(false);
+    throw error;
+  };
+  const submit = () => {
+    const passphrase = usesPasskey ? undefined : checkedPassphrase(draft.passphrase);
+    return create(draft.code, passphrase).catch(fallBackToPassphrase);
+  };
+
   if (isWaiting) {
     return (
       <Notice title="Your account is not ready yet">
@@ -154,6 +158,7 @@ function CodeStep(props: CodeStepProps) {
       </Notice>
     );
   }
+
   return (
     <div ref={step} class="stack">
       <Form
@@ -215,27 +220,32 @@ function Steps({
   const client = useClient();
   const { isBusiness = false } = props;
   const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
+
   const roles: readonly Role[] = [];
   const [{ url }] = servers;
   const [draft, bind] = useForm({ name: "", email: "", country: "", legalId: "", url, roles });
   const [started, setStarted] = useState(() => restoreStep(client, servers, isBusiness));
   const [recoveryCode] = useState(started?.recoveryCode ?? newRecoveryCode());
   const server = servers.find((it) => it.url === draft.url) ?? servers[0];
+
   const send = async (): Promise<void> => {
     const business = isBusiness
       ? { legalId: draft.legalId.trim() || undefined, roles: draft.roles }
       : undefined;
     const profile = { name: props.name ?? draft.name, country: props.country ?? draft.country, business };
     if (profile.name.trim() === "") throw new InputError("your name is missing", "Enter it above.");
+
     await checkSignUp(client, profile);
     const sent = await sendEmailCode(client, server, draft.email);
     setStarted({ server, profile, sent, recoveryCode });
     saveSignUp({ registrar: server.participant, profile, sent, recoveryCode, sentAt: client.now() });
   };
+
   const back = (): void => {
     deleteSignUp();
     setStarted(undefined);
   };
+
   if (started !== undefined) return <CodeStep started={started} onDone={props.onDone} onBack={back} />;
   return (
     <Form submitLabel="Email me a code" busyLabel="Sending…" onSubmit={send}>

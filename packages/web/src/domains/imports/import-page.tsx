@@ -94,33 +94,41 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const [options, setOptions] = useState<ImportInput>({ file, skipInvalid: true });
   const [answers, setAnswers] = useState<readonly Answer[]>([]);
   const [preview, setPreview] = useState<Preview>();
+
   const input = useMemo(() => withAnswers(options, answers), [options, answers]);
   const load = useLoad(() => proposeImport(importer.layout, input), [input]);
   // The controls stay in place, and keep the focus, while the file is read again.
   const last = useRef(valueOfLoad(load));
   last.current = valueOfLoad(load) ?? last.current;
   const proposal = last.current;
-  const unasked = proposal?.questions.filter(({ text }) => !answers.some((it) => it.question.text === text));
-  const questions = [...answers, ...(unasked ?? []).map((question) => ({ question, value: "" }))];
+
+  const isAnswered = (text: string) => answers.some((it) => it.question.text === text);
+  const unanswered = proposal?.questions.filter((it) => !isAnswered(it.text)) ?? [];
+  const questions = [...answers, ...unanswered.map((question) => ({ question, value: "" }))];
   const isReady = load.status === "done" && load.value.questions.length === 0;
   const startPreview = usePreview(importer, setPreview);
+
   const change = (changed: Partial<ImportInput>) => setOptions((before) => ({ ...before, ...changed }));
   const setColumn = (field: string, column: string) => {
     const others = options.columns?.filter((it) => !it.startsWith(`${field}=`)) ?? [];
     change({ columns: [...others, `${field}=${column}`] });
+
     const isReplaced = ({ question: { option, subject } }: Answer) =>
       (option === "columns" && subject === field) || (option === "otherQuantities" && subject === column);
     setAnswers(answers.filter((it) => !isReplaced(it)));
   };
-  const onAnswer = (answer: Answer) =>
-    setAnswers(
-      questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value),
-    );
+
+  const onAnswer = (answer: Answer) => {
+    const updated = questions.map((it) => (it.question === answer.question ? answer : it));
+    setAnswers(updated.filter((it) => it.value));
+  };
+
   if (preview) {
     return (
       <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />
     );
   }
+
   const kinds = IMPORTERS.map(({ layout: { kind } }) => ({ value: kind, label: KINDS[kind].label }));
   return (
     <>

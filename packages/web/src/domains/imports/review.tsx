@@ -88,6 +88,7 @@ export function Review({
 }: ReviewProps) {
   const [done, setDone] = useState<ImportResult>();
   useEffect(() => void scrollTo(0, 0), []);
+
   const [href, label] = KINDS[layout.kind].list;
   const { imported, counts } = done ?? result;
   const rows = imported === 0 ? countOf(counts.length, "count") : countOf(imported, "row");
@@ -97,6 +98,7 @@ export function Review({
       <SkippedCard result={done ?? result} fileName={input.file.name} />
     </>
   );
+
   if (done) {
     return (
       <>
@@ -117,9 +119,11 @@ export function Review({
       </>
     );
   }
+
   if (result.questions.length > 0) {
     return <LedgerQuestions key={result} preview={{ input, result }} {...{ onPreview, onBack }} />;
   }
+
   const actions = (
     <>
       <Button onClick={onBack}>Back</Button>

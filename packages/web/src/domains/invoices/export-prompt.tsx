@@ -35,14 +35,17 @@ export function ExportPrompt({ read }: ExportProps) {
   const [file, setFile] = useState<File>();
   const [number, setNumber] = useState("");
   const template = useSubmit(async () => download("parties.yaml", templateOf(await read(client))));
+
   const save = async () => {
     if (file === undefined) {
       throw new InputError("no parties file is chosen", "Choose one, or fill in the template first.");
     }
+
     const parties = parseParties(file.name, await readPartiesText(file));
     const charge = await read(client);
     download(`${charge.id}.xml`, ublInvoice(charge, parties, number.trim() || undefined));
   };
+
   return (
     <LocalPrompt
       buttonLabel="Export e-invoice"

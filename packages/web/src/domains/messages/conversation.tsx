@@ -121,11 +121,13 @@ function BlockButton({ id, label }: Recipient) {
   const blocked = useLoad(() => blockedSenders(client), [client]);
   const isBlocked = valueOfLoad(blocked)?.some((it) => equalBytes(it, id));
   if (isBlocked === undefined) return null;
+
   const verb = isBlocked ? "Unblock" : "Block";
   const change = async (): Promise<void> => {
     await (isBlocked ? unblockSender : blockSender)(client, { sender: id });
     blocked.reload();
   };
+
   return (
     <LocalPrompt
       small
@@ -173,12 +175,15 @@ function Composer({ subject, me, recipients, senders, onSent }: ComposerProps) {
   const client = useClient();
   const [text, setText] = useState("");
   const [chosen, choose] = useState("");
+
   const to = recipients.find((it) => it.value === chosen) ?? recipients[0];
   const key = useLoad(async () => to && (await activeMessageKey(client, to.id)), [client, to?.value]);
   if (to === undefined) return null;
-  if (key.status === "done" && key.value === undefined && recipients.length === 1) {
+  const hasNoKey = key.status === "done" && key.value === undefined;
+  if (hasNoKey && recipients.length === 1) {
     return <p class="muted">{to.label} cannot receive messages yet.</p>;
   }
+
   const send = async (): Promise<void> => {
     await sendMessage(client, {
       text: text.trim(),
@@ -190,6 +195,7 @@ function Composer({ subject, me, recipients, senders, onSent }: ComposerProps) {
     setText("");
     onSent();
   };
+
   const mayBlock = client.options.for === undefined && senders.some((it) => equalBytes(it, to.id));
   return (
     <div class="message-composer">
@@ -224,22 +230,27 @@ function Thread({ subject, me, peer, others = [] }: Context & Pick<ConversationP
     [name],
   );
   usePolling(load.reload);
+
   // A failed poll must not discard what the user is typing.
   const latest = useRef<readonly ConversationEntry[] | undefined>(undefined);
   latest.current = valueOfLoad(load) ?? latest.current;
   const entries = latest.current;
+
   const senders = (entries ?? []).map((it) => it.header.from).filter((it) => !equalBytes(it, me.id));
   const known = peer === undefined ? [...senders, ...others] : [];
-  const recipients = useRead(
-    async (client) =>
-      namedRecipients(client, [peer ?? (await defaultRecipient(client, subject)) ?? [], known].flat()),
-    [name, [...new Set(known.map(String))].join(" ")],
-  );
+  const readRecipients = async (client: TaskClient) => {
+    const first = peer ?? (await defaultRecipient(client, subject));
+    return namedRecipients(client, first === undefined ? known : [first, ...known]);
+  };
+  const knownKey = [...new Set(known.map(String))].join(" ");
+  const recipients = useRead(readRecipients, [name, knownKey]);
   const lastRecipients = useRef<readonly Recipient[]>([]);
   lastRecipients.current = valueOfLoad(recipients) ?? lastRecipients.current;
+
   if (entries === undefined) {
     return <Loaded load={load}>{() => <SetUpMessages onDone={load.reload} />}</Loaded>;
   }
+
   return (
     <>
       <Entries entries={entries} subject={subject} me={me} />

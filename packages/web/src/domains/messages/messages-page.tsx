@@ -57,11 +57,13 @@ function Conversations({ me }: { readonly me: Me }) {
   const load = useConversations();
   const isUnread = useIsUnread();
   const [opened, setOpened] = useState<ConversationSummary>();
-  const open = (it: ConversationSummary): void => {
+
+  const open = (summary: ConversationSummary): void => {
     // This also covers a message that cannot be decrypted, which the conversation does not show.
-    if (it.lastReceivedAt !== undefined) markRead(me.idText, it.key, it.lastReceivedAt);
-    setOpened(it);
+    if (summary.lastReceivedAt !== undefined) markRead(me.idText, summary.key, summary.lastReceivedAt);
+    setOpened(summary);
   };
+
   if (opened === undefined && valueOfLoad(load)?.length === 0) {
     return (
       <EmptyCard icon={MessagesSquare} title="No messages yet">
@@ -69,24 +71,26 @@ function Conversations({ me }: { readonly me: Me }) {
       </EmptyCard>
     );
   }
-  const row = (it: ConversationSummary) => (
-    <li key={it.key}>
-      <button type="button" aria-current={it.key === opened?.key} onClick={() => open(it)}>
+
+  const row = (summary: ConversationSummary) => (
+    <li key={summary.key}>
+      <button type="button" aria-current={summary.key === opened?.key} onClick={() => open(summary)}>
         <span class="row-between">
           <strong>
-            <ParticipantName id={it.peer} />
+            <ParticipantName id={summary.peer} />
           </strong>
-          {isUnread(it) && <Badge tone="info">Unread</Badge>}
+          {isUnread(summary) && <Badge tone="info">Unread</Badge>}
         </span>
         <span>
-          <SubjectText subject={it.subject} />
+          <SubjectText subject={summary.subject} />
         </span>
         <span class="muted small">
-          <Time value={it.lastAt} />
+          <Time value={summary.lastAt} />
         </span>
       </button>
     </li>
   );
+
   return (
     <div class="conversations">
       <Card>

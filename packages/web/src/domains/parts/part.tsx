@@ -33,11 +33,13 @@ function OpenOrders({ page }: { readonly page: Awaited<ReturnType<typeof partTas
 /** A version that is not a part has the page of a design. */
 export const describe: Describe<"vers"> = async (client, id) => {
   if ((await client.require(designVersions, id)).part === undefined) return undefined;
+
   const [page, rows = []] = await Promise.all([
     partTasks.readPartPage(client, id),
     partTasks.describeBill(client, id).catch(ignoreDenial),
   ]);
   const { part, nameFile } = page;
+
   // A hidden name needs the participant's key, which only an action can unlock. Every record's page has warnings.
   const data = { ...page, names: undefined, warnings: [] };
   const lotsLink = (
@@ -49,6 +51,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
     stock: outputView(partTasks.showPart, data, "stock", lotsLink),
     openOrders: <OpenOrders page={page} />,
   });
+
   return {
     ...view,
     actions: <Certify kind="design" subject={idToText("vers", id)} />,

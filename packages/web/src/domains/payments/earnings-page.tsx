@@ -85,6 +85,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
   const shown = earnings.filter((it) => it.currency === code && it.day >= firstDayOf(period));
   const sums = sumOf(shown);
   const totals = totalsOverTime(shown, period);
+
   const money = (amount: number) => <Money amount={amount} currency={code} />;
   const empty = <p class="muted">You earned nothing in this period.</p>;
   return (
@@ -144,6 +145,7 @@ function Earnings({ me }: { readonly me: Me }) {
   const [code, setCode] = useState("");
   const load = useLiveRead((client) => readWithFormats(client, me));
   if (load.status !== "done") return <Loaded load={load}>{() => null}</Loaded>;
+
   const { items, formats, isComplete } = load.value;
   const format = formats.find((it) => it.code === code) ?? formats[0];
   const tabs = RANGE_NAMES.map((it) => ({
@@ -152,6 +154,7 @@ function Earnings({ me }: { readonly me: Me }) {
     isCurrent: it === range,
   }));
   const options = formats.map((it) => ({ value: it.code, label: it.code }));
+
   return (
     <>
       {!isComplete && (

@@ -80,6 +80,7 @@ async function readFree(client: TaskClient, currency: string): Promise<number> {
 function Progress({ currency, amount, onFunded }: PayInProps) {
   const free = valueOfLoad(useLiveRead((client) => readFree(client, currency), [currency]));
   const incoming = valueOfLoad(useBankActivity(currency, free))?.incoming ?? [];
+
   const atFirst = useRef<number | undefined>(undefined);
   atFirst.current ??= free;
   const arrived = (free ?? 0) - (atFirst.current ?? 0);
@@ -87,22 +88,22 @@ function Progress({ currency, amount, onFunded }: PayInProps) {
   useEffect(() => {
     if (isFunded) onFunded?.();
   }, [isFunded]);
+
   const money = (it: number) => <Money amount={it} currency={currency} />;
-  return (
-    <div role="status">
-      {incoming.length > 0 ? (
-        <Notice>
-          Your transfer of {money(incoming.reduce((sum: number, it) => sum + it, 0))} is on its way.
-        </Notice>
-      ) : arrived > 0 ? (
-        <Notice tone="success">{money(arrived)} has arrived.</Notice>
-      ) : (
-        <Notice tone="neutral">
-          Waiting for your transfer. It can take a working day, and you can close this page meanwhile.
-        </Notice>
-      )}
-    </div>
-  );
+  const notice = () => {
+    if (incoming.length > 0) {
+      const total = incoming.reduce((sum: number, it) => sum + it, 0);
+      return <Notice>Your transfer of {money(total)} is on its way.</Notice>;
+    }
+    if (arrived > 0) return <Notice tone="success">{money(arrived)} has arrived.</Notice>;
+    return (
+      <Notice tone="neutral">
+        Waiting for your transfer. It can take a working day, and you can close this page meanwhile.
+      </Notice>
+    );
+  };
+
+  return <div role="status">{notice()}</div>;
 }
 
 /** Shows the signed-in participant's verified bank details, and notices when the money arrives. */

@@ -118,17 +118,20 @@ function Movements({ page, me }: { readonly page: MovementsPage; readonly me: Me
 export function Statement({ me }: { readonly me: Me }) {
   const client = useClient();
   const [cursors, setCursors] = useState<readonly string[]>([]);
+
   const after = cursors.at(-1);
   const read = () => client.api.call(listMovements, { id: me.id, ...(after === undefined ? {} : { after }) });
   const load = useLoad(read, [client, after], { live: after === undefined });
   const next = load.status === "done" ? load.value.next : undefined;
+
+  const hasOtherPages = after !== undefined || next !== undefined;
   return (
     <Card
       title="Statement"
       description="As the server reports it. Select a date to see the transaction or block."
     >
       <Loaded load={load}>{(page) => <Movements page={page} me={me} />}</Loaded>
-      {(after ?? next) !== undefined && (
+      {hasOtherPages && (
         <div class="row">
           <Button small disabled={after === undefined} onClick={() => setCursors(cursors.slice(0, -1))}>
             Newer

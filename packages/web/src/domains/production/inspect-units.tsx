@@ -61,15 +61,18 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const [unitId, setUnitId] = useState("");
   const [instrumentId, setInstrumentId] = useState("");
   const measured = useQuantities(characteristics.map(quantityOf));
+
   const unitOptions = units.map(({ id, record }) => ({ value: idToText("unit", id), label: record.serial }));
   const options = [...unitOptions, { value: ALL_UNITS, label: `All ${units.length}, with the same values` }];
   const chosen = (options.find((it) => it.value === unitId) ?? options[0])?.value ?? ALL_UNITS;
   const instrument = instruments.find((it) => idToText("mach", it.id) === instrumentId) ?? instruments[0];
+
   const fixed = {
     units: unitOptions.map((it) => it.value).filter((it) => chosen === ALL_UNITS || it === chosen),
     instrument: instrument && idToText("mach", instrument.id),
     measurements: measured.entries,
   };
+
   const controls = (
     <>
       {units.length > 1 && <Select label="Unit" value={chosen} onChange={setUnitId} options={options} />}
@@ -85,6 +88,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
       {measured.controls}
     </>
   );
+
   return (
     <TaskButton variant={variant} task={inspectUnits} fixed={fixed} note={controls} onDone={measured.clear} />
   );

@@ -69,8 +69,10 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
   const style = { small, variant: small ? undefined : "primary" } as const;
   const hasKey = useLoad(() => hasMachineKey(machine), [machine], { live: true });
   const start = useStartTask();
+
   const needsKey = status === "OPEN" || version.requiredSteps.some((it) => !stepsDone.includes(it));
   if (made === quantity) return null;
+
   return (
     <Loaded load={hasKey} inline>
       {(isHeld) => {

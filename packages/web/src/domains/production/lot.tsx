@@ -65,20 +65,23 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
   const firstLot = stock?.batch ?? id;
   const isMine = isMe(me, stock?.owner);
   const others = page.whole?.stock ?? [];
+
   // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
   const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
     const other = stock?.status === status ? undefined : others.find((it) => it.record.status === status);
     return other && isMine ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />] : [];
   });
+
+  const statusBadge = () => {
+    if (page.whole) return <BatchStatus stock={others} />;
+    if (stock) return <LotStatus id={id} record={stock} />;
+    return batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />;
+  };
+  const hasStockLeft = stock !== undefined && (page.inStock ?? stock).left > 0;
+
   return {
-    ...(batch?.number && stock && (page.inStock ?? stock).left > 0 && { name: `Batch ${batch.number}` }),
-    status: page.whole ? (
-      <BatchStatus stock={others} />
-    ) : stock ? (
-      <LotStatus id={id} record={stock} />
-    ) : (
-      batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />
-    ),
+    ...(batch?.number && hasStockLeft && { name: `Batch ${batch.number}` }),
+    status: statusBadge(),
     description: batch && <DesignTitle version={batch.version} />,
     hasTrace: me !== undefined,
     actions: (

@@ -79,18 +79,22 @@ function Production({ order, production }: PanelProps) {
   const { units, jobs } = production;
   const { terms, status } = production.order;
   const isMine = (party: Id<"acct">) => isMe(me, party);
+
   // The viewer's required steps come first, and its optional ones next.
   const rank = (it: ProductionStep) => (isMine(it.by) ? Number(it.isOptional === true) : 2);
   const steps = productionSteps(production)
     .filter((it) => isMine(it.by) || !it.isOptional)
     .sort((a, b) => rank(a) - rank(b));
   if (steps.length === 0 && units.length === 0 && jobs.length === 0) return null;
-  const downloads = isMine(terms.maker) && (status === "ACCEPTED" || status === "MAKING") && (
+
+  const isOwnOrderInProduction = isMine(terms.maker) && (status === "ACCEPTED" || status === "MAKING");
+  const downloads = isOwnOrderInProduction && (
     <>
       <DownloadButton subject={idToText("vers", terms.version)} name="design file" />
       {terms.kit && <DownloadButton subject={idToText("kit", terms.kit)} name="machine settings" />}
     </>
   );
+
   return (
     <Card
       title="Production and delivery"

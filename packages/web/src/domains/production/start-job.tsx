@@ -93,13 +93,15 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const [machineId, setMachineId] = useState("");
   const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
-  const isChosen = (lot: Found<"lot", Lot>) =>
-    ticks[idToText("lot", lot.id)] ??
-    (materials.some((it) => it.class === lot.record.class) &&
-      lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot);
+
+  const isDefault = (lot: Found<"lot", Lot>) =>
+    materials.some((it) => it.class === lot.record.class) &&
+    lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot;
+  const isChosen = (lot: Found<"lot", Lot>) => ticks[idToText("lot", lot.id)] ?? isDefault(lot);
   const unchosen = materials.find(
     (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),
   );
+
   // Without a chosen lot, the task would choose one itself.
   const provide = () => {
     if (unchosen !== undefined) {
@@ -107,12 +109,15 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
     }
     return {};
   };
+
   const fixed = {
     target: idToText("ordr", order),
     type: "",
     machine: idToText("mach", machine.id),
     lots: lots.filter(isChosen).map((it) => idToText("lot", it.id)),
   };
+
+  const shownMaterials = materials.length > 0 ? materials : materialKindsOf(lots.map((it) => it.record));
   const controls = (
     <>
       <Select
@@ -125,7 +130,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
         onChange={setMachineId}
         options={machines.map(machineOption)}
       />
-      {(materials.length > 0 ? materials : materialKindsOf(lots.map((it) => it.record))).map((material) => (
+      {shownMaterials.map((material) => (
         <LotChoice
           material={material}
           lots={lots}
@@ -135,6 +140,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
       ))}
     </>
   );
+
   return (
     <TaskButton
       variant="primary"

@@ -77,6 +77,7 @@ async function readArriving(client: TaskClient): Promise<readonly Arriving[]> {
     purchasing.listShipments(client, { status: "AT_SUBCONTRACTOR" }),
     purchasing.PartnerList.read(client),
   ]);
+
   const shipments = sent.map(async ({ id, record }) => ({
     href: `${shipmentHref(id)}/receive`,
     title: `Shipment ${record.reference}`,
@@ -84,25 +85,26 @@ async function readArriving(client: TaskClient): Promise<readonly Arriving[]> {
     lines: async (reader: TaskClient) =>
       purchasing.expectedInShipment(record, await purchasing.readPacking(reader, record)),
   }));
-  const orders = ordered.items.flatMap(({ id, record }): Arriving[] =>
-    record.outsideSupplier === undefined
-      ? []
-      : [
-          {
-            href: `/receive?order=${idToText("pord", id)}`,
-            title: `Order ${record.reference}`,
-            partner: partners.describe(record.outsideSupplier),
-            lines: (reader) => purchasing.expectedOnOrder(reader, record),
-          },
-        ],
-  );
-  const steps = away.items.map(({ reference, partner }) => ({
+
+  const orders = ordered.items.flatMap(({ id, record }): Arriving[] => {
+    if (record.outsideSupplier === undefined) return [];
+    const order: Arriving = {
+      href: `/receive?order=${idToText("pord", id)}`,
+      title: `Order ${record.reference}`,
+      partner: partners.describe(record.outsideSupplier),
+      lines: (reader) => purchasing.expectedOnOrder(reader, record),
+    };
+    return [order];
+  });
+
+  const subcontracts = away.items.map(({ reference, partner }) => ({
     href: `/receive?${new URLSearchParams({ despatch: reference })}`,
     title: `Subcontract ${reference}`,
     partner: `${partner}`,
     lines: async (reader: TaskClient) => (await readDespatch(reader, reference)).expected,
   }));
-  return [...orders, ...steps, ...(await Promise.all(shipments))];
+
+  return [...orders, ...subcontracts, ...(await Promise.all(shipments))];
 }
 
 function summaryOf(expected: readonly purchasing.ExpectedLine[]): string {
@@ -165,11 +167,13 @@ function Overview() {
   const { route } = useLocation();
   const linked = useRoute().params["sscc"];
   const [unlocks, setUnlocks] = useState(0);
+
   const open = async (code: string) => {
     const { id } = await purchasing.findShipmentByScan(client, code);
     route(`${shipmentHref(id)}/receive?sscc=${purchasing.parseSscc(code)}`, true);
   };
   if (linked) return <Read read={() => open(linked)}>{() => null}</Read>;
+
   return (
     <>
       <PartnerNamesIfLocked onUnlock={() => setUnlocks(unlocks + 1)} />

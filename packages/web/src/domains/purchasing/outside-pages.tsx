@@ -26,11 +26,18 @@ function Despatch({ reference }: { readonly reference: string }) {
   );
   const title = `Shipment ${reference}`;
   if (load.status !== "done") return <PendingPage title={title} back={BACK} load={load} />;
+
   const outside = load.value;
   const delivery = reference;
   const data = { outside };
   const isOutside = outside.items.some((it) => quantityOutside(it) > 0);
-  const receive = `/receive?${new URLSearchParams({ despatch: reference })}`;
+  const receiveHref = `/receive?${new URLSearchParams({ despatch: reference })}`;
+  const traceLinks = outside.items.map((item) => (
+    <ButtonLink small href={`/trace/${idToText("lot", item.lot)}`}>
+      Trace {item.number || item.part}
+    </ButtonLink>
+  ));
+
   return (
     <Page
       title={title}
@@ -39,7 +46,7 @@ function Despatch({ reference }: { readonly reference: string }) {
       back={BACK}
       actions={
         <>
-          {isOutside && <ReceiveButton href={receive} isReturn={outside.subcontract === undefined} />}
+          {isOutside && <ReceiveButton href={receiveHref} isReturn={outside.subcontract === undefined} />}
           <AddressedDocument
             title="Delivery note"
             read={(it, client, parties) => it.deliveryNoteDocument(client, reference, parties)}
@@ -50,16 +57,7 @@ function Despatch({ reference }: { readonly reference: string }) {
     >
       {outside.isNameLocked && <LockedPartnerNames onUnlock={load.reload} />}
       {outputView(showShipment, data, "warnings")}
-      {outputView(
-        showShipment,
-        data,
-        "goods",
-        outside.items.map((it) => (
-          <ButtonLink small href={`/trace/${idToText("lot", it.lot)}`}>
-            Trace {it.number || it.part}
-          </ButtonLink>
-        )),
-      )}
+      {outputView(showShipment, data, "goods", traceLinks)}
       <Card title="Details" details={factsOf(showShipment.outputs, data, ["status"])} />
       {outside.link && (
         <Card

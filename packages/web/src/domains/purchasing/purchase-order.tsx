@@ -13,11 +13,14 @@ type Page = Awaited<ReturnType<typeof purchasing.showPurchase>>;
 
 function Lines({ id, page }: { readonly id: Id<"pord">; readonly page: Page }) {
   const { order } = page;
+
   // Hidden prices need the participant's key, which only an action can unlock.
   const [unlocked, setUnlocked] = useState<Page>();
   const deliveries = ({ revision, lines }: typeof order) =>
     [revision, ...lines.map((it) => [it.inTransit, it.received])].join();
-  const shown = unlocked && deliveries(unlocked.order) === deliveries(order) ? unlocked : page;
+  const isUnlockedCurrent = unlocked !== undefined && deliveries(unlocked.order) === deliveries(order);
+  const shown = isUnlockedCurrent ? unlocked : page;
+
   const showPrices = order.hiddenPrices && (
     <ActionButton
       small
@@ -29,6 +32,7 @@ function Lines({ id, page }: { readonly id: Id<"pord">; readonly page: Page }) {
       Show the prices
     </ActionButton>
   );
+
   return (
     <>
       {outputView(purchasing.showPurchase, shown, "proposal")}

@@ -46,6 +46,11 @@ export interface Receipt {
   readonly next: string;
 }
 
+/** Whether the text is empty or zero, with or without a unit. */
+function isZeroQuantity(text: string): boolean {
+  return /^[0.,\s]*[a-z]*$/i.test(text);
+}
+
 export function ReceiptForm({ kind, source, reference, partner, expected, warnings = [], next }: Receipt) {
   const start = useStartTask();
   const { route } = useLocation();
@@ -53,6 +58,7 @@ export function ReceiptForm({ kind, source, reference, partner, expected, warnin
     fixed: { shipment: source },
     required: kind === "return" ? ["reason"] : [],
   });
+
   // By line and column, such as "0 batch".
   const [cells, setCells] = useState<Readonly<Record<string, string>>>({});
   const cell = ({ line }: ExpectedLine, column: string, initial = "") => ({
@@ -61,22 +67,29 @@ export function ReceiptForm({ kind, source, reference, partner, expected, warnin
   });
   const quantityOf = (it: ExpectedLine) => cell(it, "quantity", formatMeasurement(it.open, it.unit));
   const open = expected.filter((it) => it.open > 0);
+
+  const rowOf = (line: ExpectedLine) =>
+    joinRow(ROWS.receiptLine.columns, [
+      `line ${line.line + 1}`,
+      quantityOf(line).value,
+      cell(line, "batch").value,
+      cell(line, "date").value,
+    ]);
+
   const submit = () => {
-    const arrived = open.filter((it) => !/^[0.,\s]*[a-z]*$/i.test(quantityOf(it).value));
+    const arrived = open.filter((it) => !isZeroQuantity(quantityOf(it).value));
     if (arrived.length === 0 && kind !== "subcontract") {
       throw new InputError("every quantity is zero", "Enter what has arrived.");
     }
-    const rows = arrived.map((it) =>
-      joinRow(ROWS.receiptLine.columns, [
-        `line ${it.line + 1}`,
-        ...[quantityOf(it), cell(it, "batch"), cell(it, "date")].map(({ value }) => value),
-      ]),
-    );
+
+    const rows = arrived.map(rowOf);
     // No lines would mean that everything has arrived.
     const stated = rows.length > 0 ? rows : ["line 1=0"];
-    const entries = { ...fields.entries, lines: Object.keys(cells).length > 0 ? stated : [] };
+    const isEdited = Object.keys(cells).length > 0;
+    const entries = { ...fields.entries, lines: isEdited ? stated : [] };
     return start(receiveShipment, entries, { onDone: () => route(next), onError: fields.showError });
   };
+
   const { shown, section, collapsed } = KINDS[kind];
   return (
     <Page narrow title={`Receive ${reference}`} description={`From ${partner}`} back={BACK_TO_EXPECTED}>

@@ -68,6 +68,7 @@ function PalletCard({
 }: PalletProps & { readonly onCheck: (check: Check | undefined) => void }) {
   const [values, setValues] = useState(check ?? {});
   const [isReporting, setReporting] = useState(Object.values(values).some(Boolean));
+
   const bind = (name: string) => ({
     value: values[name] ?? "",
     onChange: (value: string) => setValues({ ...values, [name]: value }),
@@ -77,6 +78,7 @@ function PalletCard({
     differencesOf(packing, findingsOf(pallet, values), pallet);
     onCheck(values);
   };
+
   const { sscc, contents, cases } = pallet;
   const hasCodes = cases.length > 0 || contents.some((it) => it.positions !== undefined);
   return (
@@ -133,13 +135,16 @@ function Receiving({
 }: ShipmentView & { readonly packing: Packing }) {
   const { path, query, route } = useLocation();
   const start = useStartTask();
+
   const storageKey = `touchmark.receipt.${idToText("ship", id)}`;
   // A phone's camera app opens each Digital Link in a new tab, so each change starts from the stored checks.
   const stored = (): Checks => JSON.parse(localStorage.getItem(storageKey) ?? "{}");
   const [checks, setChecks] = useState(stored);
   const [isAcknowledged, setAcknowledged] = useState(false);
+
   const { pallets } = packing;
   const current = findPackage(packing, query["sscc"])?.pallet;
+
   const open = (code: string) => {
     const sscc = parseSscc(code);
     if (findPackage(packing, sscc) === undefined) {
@@ -150,11 +155,13 @@ function Receiving({
     }
     route(`${path}?sscc=${sscc}`, true);
   };
+
   const save = (sscc: string, check: Check | undefined) => {
     localStorage.setItem(storageKey, JSON.stringify({ ...stored(), [sscc]: check }));
     setChecks(stored());
     route(path, true);
   };
+
   const finish = () => {
     const latest = stored();
     const findings = pallets.map((it) => findingsOf(it, latest[it.sscc]));
@@ -166,6 +173,7 @@ function Receiving({
     };
     return start(receiveShipment, entries, { onDone: () => localStorage.removeItem(storageKey) });
   };
+
   const checked = Object.keys(checks).length;
   return (
     <Page

@@ -45,10 +45,12 @@ function Shipments() {
   const { query, url } = useSearchQuery();
   const form = useSearchForm();
   const { q: search, role, status, after: cursor } = query;
+
   const typed = useAfterPause(form.text("q").value);
   useEffect(() => {
     if (typed !== undefined && typed !== (search ?? "")) form.submit();
   }, [typed]);
+
   const load = useLiveRead(
     async (client) => await listShipments.perform(client, { search, role, status, cursor, limit: PAGE_ROWS }),
     [url],
@@ -56,6 +58,7 @@ function Shipments() {
   const reader = useClient();
   const csvPage = (after: string | undefined) =>
     listShipments.perform(reader, { search, role, status, cursor: after, limit: `${CSV_PAGE_ROWS}` });
+
   const isFiltered = [search, role, status, cursor].some(Boolean);
   return (
     <div class="stack">

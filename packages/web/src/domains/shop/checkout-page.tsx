@@ -49,6 +49,7 @@ interface CheckoutProps {
 export function CheckoutPage() {
   const checkout = savedCheckout.value;
   const me = useMe();
+
   if (checkout === undefined) {
     return (
       <Page title="Checkout">
@@ -63,6 +64,7 @@ export function CheckoutPage() {
       </Page>
     );
   }
+
   const { goods } = checkout;
   const href = goods.kind === "design" ? `/designs/${idToText("vers", goods.version)}` : "/upload";
   return (
@@ -78,16 +80,30 @@ export function CheckoutPage() {
 
 type PlaceOrder = (agreed: OrderAttempt) => Promise<void>;
 
+function EndedCheckout() {
+  return (
+    <EmptyCard
+      icon={CircleCheck}
+      title="This checkout has ended"
+      actions={<Button onClick={deleteCheckout}>Close it</Button>}
+    >
+      It was ordered or discarded on another device, or belongs to another account.{" "}
+      <a href="/orders">See your orders</a>.
+    </EmptyCard>
+  );
+}
+
 function CheckoutOrFinish({ checkout }: CheckoutProps) {
   const act = useAction();
   const { route } = useLocation();
+
   const unfinished = useRead(async (client) => {
     const current = savedCheckout.peek() ?? checkout;
-    return (
-      (await unfinishedAttempt(client, current)) ??
-      ((await syncCheckout(client, current)) ? undefined : "ended")
-    );
+    const attempt = await unfinishedAttempt(client, current);
+    if (attempt !== undefined) return attempt;
+    return (await syncCheckout(client, current)) ? undefined : "ended";
   });
+
   const place: PlaceOrder = async (agreed) => {
     await act({
       title: "Placing your order",
@@ -98,24 +114,14 @@ function CheckoutOrFinish({ checkout }: CheckoutProps) {
     });
     unfinished.reload();
   };
+
   return (
     <Loaded load={unfinished}>
-      {(attempt) =>
-        attempt === undefined ? (
-          <CheckoutForm checkout={checkout} place={place} />
-        ) : attempt === "ended" ? (
-          <EmptyCard
-            icon={CircleCheck}
-            title="This checkout has ended"
-            actions={<Button onClick={deleteCheckout}>Close it</Button>}
-          >
-            It was ordered or discarded on another device, or belongs to another account.{" "}
-            <a href="/orders">See your orders</a>.
-          </EmptyCard>
-        ) : (
-          <FinishOrder checkout={checkout} finish={() => place(attempt)} />
-        )
-      }
+      {(attempt) => {
+        if (attempt === undefined) return <CheckoutForm checkout={checkout} place={place} />;
+        if (attempt === "ended") return <EndedCheckout />;
+        return <FinishOrder checkout={checkout} finish={() => place(attempt)} />;
+      }}
     </Loaded>
   );
 }
@@ -165,6 +171,27 @@ function useMissingFunds(price: MakerQuote | undefined): Load<number | undefined
 /** A new customer continues to the transfer without a click. It is not page state, which signing in resets. */
 const hasJustSignedUp = signal(false);
 
+function AccountCard({ address }: Pick<Checkout, "address">) {
+  return (
+    <Card
+      title="Your account"
+      description={
+        <>
+          Already have one? <a href={signInLink()}>Sign in</a>
+        </>
+      }
+    >
+      <SignUp
+        name={address.name}
+        country={address.country}
+        onDone={() => {
+          hasJustSignedUp.value = true;
+        }}
+      />
+    </Card>
+  );
+}
+
 function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: PlaceOrder }) {
   const { address, ticket } = checkout;
   const act = useAction();
@@ -172,15 +199,19 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
   const [hasSaveFailed, setSaveFailed] = useState(false);
   const isSignedIn = useMe() !== undefined;
   const addressForm = useRef<HTMLFormElement>(null);
+
   const load = useRead((client) => currentPrice(client, checkout), [address.country]);
   const price = valueOfLoad(load);
   const missing = useMissingFunds(price);
+  const missingAmount = valueOfLoad(missing);
+
   const submit = async (): Promise<void> => {
     if (price === undefined || addressForm.current?.reportValidity() !== true) return;
     const { dueNow: maxDueNow, currency, card } = price;
     await place({ address, maxDueNow, currency, revision: card.revision });
     load.reload();
   };
+
   const save = async (): Promise<void> => {
     hasJustSignedUp.value = false;
     if (price === undefined || addressForm.current?.reportValidity() !== true) return;
@@ -188,25 +219,32 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
     await act({ title: "Saving your order", success: "Your order is saved.", isApproved: true, run });
     setSaveFailed(savedCheckout.peek()?.ticket === undefined);
   };
+
   // A company's mailbox holds no secrets for its staff. A failure to save must not prevent paying.
-  const mustSave = ticket === undefined && !isStaff && !hasSaveFailed && (valueOfLoad(missing) ?? 0) > 0;
-  useEffect(() => void (mustSave && hasJustSignedUp.peek() && save()), [mustSave]);
+  const mustSave = ticket === undefined && !isStaff && !hasSaveFailed && (missingAmount ?? 0) > 0;
+  useEffect(() => {
+    if (mustSave && hasJustSignedUp.peek()) void save();
+  }, [mustSave]);
+
   // The buyer of a saved order has transferred the money for it, at the price that this page still shows.
   const wasAwaitingTransfer = useRef(false);
-  const missingAmount = valueOfLoad(missing);
   useEffect(() => {
     if (missingAmount === undefined) return;
-    if (wasAwaitingTransfer.current && ticket !== undefined && missingAmount === 0) void submit();
+    const hasArrived = wasAwaitingTransfer.current && ticket !== undefined && missingAmount === 0;
+    if (hasArrived) void submit();
     wasAwaitingTransfer.current = missingAmount > 0;
   }, [missingAmount]);
+
   useEffect(() => {
     // On a phone, scrolling to the field would skip the price.
     addressForm.current?.querySelector<HTMLElement>("input:invalid")?.focus({ preventScroll: true });
   }, []);
+
   const discard = () =>
     ticket
       ? act({ ...ticketCancellation(checkout, "Discard your saved order"), onDone: deleteCheckout })
       : deleteCheckout();
+
   return (
     <div class="with-aside checkout">
       <Card
@@ -244,24 +282,7 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
             )}
           </form>
         </Card>
-        {!isSignedIn && (
-          <Card
-            title="Your account"
-            description={
-              <>
-                Already have one? <a href={signInLink()}>Sign in</a>
-              </>
-            }
-          >
-            <SignUp
-              name={address.name}
-              country={address.country}
-              onDone={() => {
-                hasJustSignedUp.value = true;
-              }}
-            />
-          </Card>
-        )}
+        {!isSignedIn && <AccountCard address={address} />}
         <Card title="Payment">
           {mustSave ? (
             <Button variant="primary" onClick={save}>
@@ -270,7 +291,7 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
           ) : (
             <>
               <Payment price={price} missing={missing} isSaved={ticket !== undefined} />
-              <Button variant="primary" disabled={valueOfLoad(missing) !== 0} onClick={submit}>
+              <Button variant="primary" disabled={missingAmount !== 0} onClick={submit}>
                 Place order
               </Button>
             </>

@@ -90,15 +90,18 @@ function MakerRow({
 /** Every maker's price for the buyer's choices. `BuyCard` explains why there is none. */
 export function MakerList({ prices: { quotes, quantity, materials }, onBuy }: BuyProps) {
   const [sort, setSort] = useState<Sort>("total");
+
   // The towns load after the prices, which must not wait for them.
   const origin = useOrigin();
   const found = valueOfLoad(quotes)?.map((it) => ({
     ...it,
     distanceKm: origin && distanceToMaker(it.card, origin),
   }));
+
   const makers = sort === "rating" ? (found ?? []).map((it) => it.card.maker) : [];
   const makersText = makers.map((it) => idToText("acct", it)).join();
   const ratings = valueOfLoad(useRead((client) => loadRatings(client, makers), [makersText]));
+
   if (materials.length === 0 || found?.length === 0 || quotes.status === "failed") return null;
   const sorted = found?.toSorted((a, b) => rankOf(a, sort, ratings) - rankOf(b, sort, ratings));
   return (

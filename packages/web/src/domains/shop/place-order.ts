@@ -126,6 +126,7 @@ export async function placeOrder(
   const checkout = await requireCurrent(shown);
   const attempt = (await unfinishedAttempt(client, checkout)) ?? agreed;
   await updateCheckout(checkout, { attempt });
+
   const { goods, card, material, colour, quantity, ticket } = checkout;
   const { address, ...price } = attempt;
   const file = await readCheckoutFile();
@@ -133,6 +134,7 @@ export async function placeOrder(
     goods.kind === "design"
       ? { version: goods.version }
       : { file: file && fileInputOf(file), unit: goods.unit };
+
   const once = clientFor(client, checkout, attempt);
   const { order } = await buyPart(once, {
     ...source,
@@ -144,6 +146,7 @@ export async function placeOrder(
     ...price,
     ticket,
   });
+
   await deleteCheckout();
   const run = await once.runId(buyPart.name, undefined);
   await client.store.remove(run, await client.store.open(run).entries());

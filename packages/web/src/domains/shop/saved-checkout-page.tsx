@@ -46,8 +46,12 @@ export function SavedCheckoutPage() {
   const { route } = useLocation();
   const [file, setFile] = useState<File>();
   const load = useRead(async (client) => me && (await restore(client, file)), [file]);
+
   const next = me === undefined ? signInLink() : valueOfLoad(load) === "ready" && "/checkout";
-  useEffect(() => void (next && route(next, true)), [next]);
+  useEffect(() => {
+    if (next) route(next, true);
+  }, [next]);
+
   const none = (
     <EmptyCard
       icon={ShoppingCart}
@@ -57,6 +61,7 @@ export function SavedCheckoutPage() {
       It was already placed or discarded. Money that you have not spent stays in your balance.
     </EmptyCard>
   );
+
   const chooseFile = (name: string) => (
     <>
       {file && <Notice tone="warning">This is not the file that you chose for the order.</Notice>}
@@ -68,10 +73,14 @@ export function SavedCheckoutPage() {
       />
     </>
   );
+
   return (
     <Page narrow title="Finish your order">
       <Loaded load={load}>
-        {(it) => (it === "none" ? none : typeof it === "object" ? chooseFile(it.title) : <Loading />)}
+        {(restored) => {
+          if (restored === "none") return none;
+          return typeof restored === "object" ? chooseFile(restored.title) : <Loading />;
+        }}
       </Loaded>
     </Page>
   );

@@ -1,6 +1,7 @@
 /** What the shop adds to the catalogue. It is on the first page, so it must load no task. */
 import type { Id } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { designPart } from "@touchmark/tasks/internal/shop/goods";
 import type { Market } from "@touchmark/tasks/internal/shop/market";
 import { Upload } from "lucide-preact";
@@ -15,27 +16,31 @@ import { CountryField, destination } from "./destination.tsx";
 import { useMarket } from "./prices.ts";
 import { ResumeNotice } from "./resume-notice.tsx";
 
+async function readLowestQuote(client: TaskClient, market: Market, version: Id<"vers">, country: string) {
+  const [record, { metadata }] = await Promise.all([
+    client.require(designVersions, version),
+    catalogueEntry(client, version),
+  ]);
+  const part = designPart(record, metadata);
+  if (typeof part === "string") return undefined;
+
+  const [lowest] = await market.quotes(part, { quantity: 1, country }, 1);
+  return lowest;
+}
+
 /** The lowest price for one unit, delivered to the visitor's country. */
 function FromPrice({ version, market }: { readonly version: Id<"vers">; readonly market: Load<Market> }) {
   const { country } = destination.value;
   const cards = valueOfLoad(market);
   const lowest = useRead(
-    async (client) => {
-      if (cards === undefined) return undefined;
-      const [record, { metadata }] = await Promise.all([
-        client.require(designVersions, version),
-        catalogueEntry(client, version),
-      ]);
-      const part = designPart(record, metadata);
-      return typeof part === "string"
-        ? undefined
-        : (await cards.quotes(part, { quantity: 1, country }, 1))[0];
-    },
+    async (client) => cards && (await readLowestQuote(client, cards, version, country)),
     [cards, country],
   );
+
   if (market.status === "loading" || lowest.status === "loading") return <LoadingText />;
   const price = valueOfLoad(lowest);
   if (price === undefined) return <span class="muted">Price on request</span>;
+
   return (
     <>
       <span class="muted">from</span>{" "}

@@ -33,12 +33,12 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
     fixed: { version: idToText("vers", version), currency: currency.code, parent },
     initial: { quantity },
   });
+
   const onDone = (report: TaskResult) => route(`/rfqs/${report.fields["rfq"]}`);
+  const submit = () => start(createRfq, fields.entries, { onError: fields.showError, onDone });
+
   return (
-    <Form
-      submitLabel="Review the request"
-      onSubmit={() => start(createRfq, fields.entries, { onError: fields.showError, onDone })}
-    >
+    <Form submitLabel="Review the request" onSubmit={submit}>
       <Card
         title="What you need"
         description={

@@ -114,6 +114,13 @@ const PURPOSES_OF: Readonly<Record<ShareProps["side"], readonly OrderPayout["pur
   maker: ["maker", "shipping", "tax"],
 };
 
+/** The part of a deposit or a bond that goes back to its owner, if any does. */
+function returnedParts(name: string, held: number, kept: number): readonly Part[] {
+  if (held <= kept) return [];
+  const label = kept > 0 ? `Rest of the ${name} returned` : `${capitalize(name)} returned`;
+  return [[label, held - kept]];
+}
+
 function Amounts({ view, isShop, expected }: OutcomeProps) {
   const { terms } = view.order;
   const { currency, quantity } = terms;
@@ -121,29 +128,26 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
   const payouts = expected.payouts.filter((it) => it.purpose !== "early refund");
   const { payable, forfeited, arbiterFee } = settlement;
   const bond = isShop ? "deposit" : "bond";
+
   const partsOf = (side: ShareProps["side"]) =>
     payouts
       .filter((it) => PURPOSES_OF[side].includes(it.purpose) && it.purpose !== "maker")
       .map((it): Part => [payoutLabel(it), it.amount]);
-  const returned = (name: string, held: number, kept: number): readonly Part[] =>
-    held > kept
-      ? [[kept > 0 ? `Rest of the ${name} returned` : `${capitalize(name)} returned`, held - kept]]
-      : [];
+
   const ordered = countOf(quantity, isShop ? "item" : "unit");
   const units = payable.length === quantity ? ordered : `${payable.length} of ${ordered}`;
+  const payment: Part = [
+    `Payment for ${units}${terms.paymentTerms ? ", by invoice" : ""}`,
+    settlement.division.earned,
+  ];
   const parts = {
-    buyer: [...partsOf("buyer"), ...returned("deposit", terms.arbiterFee, arbiterFee.buyer)],
-    maker: [
-      [
-        `Payment for ${units}${terms.paymentTerms ? ", by invoice" : ""}`,
-        settlement.division.earned,
-      ] as const,
-      ...partsOf("maker"),
-      ...returned(bond, terms.bond, forfeited + arbiterFee.maker),
-    ],
+    buyer: [...partsOf("buyer"), ...returnedParts("deposit", terms.arbiterFee, arbiterFee.buyer)],
+    maker: [payment, ...partsOf("maker"), ...returnedParts(bond, terms.bond, forfeited + arbiterFee.maker)],
   };
+
   const sides = view.party === "maker" ? (["maker", "buyer"] as const) : (["buyer", "maker"] as const);
   const others = payouts.filter((it) => !sides.some((side) => PURPOSES_OF[side].includes(it.purpose)));
+
   return (
     <dl class="amounts">
       {sides.map((side) => (
@@ -163,9 +167,11 @@ function notesOf({ view, isShop, expected: { settlement, payouts } }: OutcomePro
   const { currency, bond } = order.terms;
   const { division, arbiterFee, ruling, total, forfeited } = settlement;
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
+
   const unpaid = new Set(ruling.voidUnits.map((it) => idToText("unit", it)));
   const serials = units.filter((it) => unpaid.has(idToText("unit", it.id))).map((it) => it.serial);
   const early = payouts.find((it) => it.purpose === "early refund");
+
   return [
     <>
       {party === "buyer" ? "You pay" : "The buyer pays"} {total === 0 ? "nothing" : money(total)} for the

@@ -102,10 +102,12 @@ export function OrderSummary({
   const form = JSON.stringify(entries);
   const typed = useAfterPause(form);
   const load = useLoad(async () => entries && (await readPreview(client, entries)), [typed]);
+
   // The previous amounts stay until the new ones arrive, so that the button does not move.
   const latest = useRef<Preview | undefined>(undefined);
   if (load.status !== "loading") latest.current = valueOfLoad(load);
   const isBusy = load.status === "loading" || typed !== form;
+
   return (
     <div class="order-summary">
       <Card title="Summary">

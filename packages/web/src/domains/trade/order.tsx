@@ -99,9 +99,11 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
     ORDER_PROGRESS.render({ order: id }),
     ORDER_PAYMENT.render({ view }),
   ]);
+
   const { order } = view;
   const frame = frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined);
   const { buyer, maker, version } = order.terms;
+
   return {
     // A supplier cannot open the order that its parts are for.
     ...recordView(showOrder, view, view.party === "buyer" ? {} : { parent: undefined }),

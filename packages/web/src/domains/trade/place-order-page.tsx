@@ -48,12 +48,15 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   const start = useStartTask();
   const { id, offers, makers, currency, version } = choices;
   const offerWith = (text: string | undefined) => offers.find((it) => idToText("offr", it.id) === text);
+
   // A link can choose the offer or the maker. Otherwise the form starts with the cheapest offer.
-  const linked = query["maker"] ?? "";
-  const maker = makers.length === 0 || makers.some((it) => it.value === linked) ? linked : "";
+  const linkedMaker = query["maker"] ?? "";
+  const isAllowedMaker = makers.length === 0 || makers.some((it) => it.value === linkedMaker);
+  const maker = isAllowedMaker ? linkedMaker : "";
   const first =
     offerWith(query["offer"]) ??
     offers.find((it) => maker === "" || idToText("acct", it.record.maker) === maker);
+
   const [chosen, setChosen] = useState(first === undefined ? OWN_PRICE.value : idToText("offr", first.id));
   const offer = offerWith(chosen);
   const offered = offer && {
@@ -62,6 +65,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
     unitPrice: "",
     dueIn: "",
   };
+
   const fields = useTaskFields(createOrder, {
     fixed: {
       version: idToText("vers", id),
@@ -72,15 +76,21 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
     initial: { maker, quantity: "1", dueIn: "14d" },
     choices: makers.length === 0 ? {} : { maker: makers },
   });
+
   const isGone = (text = OWN_PRICE.value) => text !== OWN_PRICE.value && offerWith(text) === undefined;
+  const hasLostOffer = [query["offer"], chosen].some(isGone);
   const isFilled = (name: string) => [fields.entries[name] ?? []].flat().some((it) => it !== "");
+  const hasPrice = offer !== undefined || ["maker", "unitPrice"].every(isFilled);
+
   const onDone = (report: TaskResult) => route(`/orders/${report.fields["order"]}`);
+  const submit = () => start(createOrder, fields.entries, { onError: fields.showError, onDone });
+
   return (
-    <Form onSubmit={() => start(createOrder, fields.entries, { onError: fields.showError, onDone })}>
+    <Form onSubmit={submit}>
       <div class="with-aside">
         <div class="stack">
           <Card title="Who makes it">
-            {[query["offer"], chosen].some(isGone) && (
+            {hasLostOffer && (
               <Notice tone="warning" title="The offer that you chose is no longer available">
                 If you were interrupted while ordering, check <a href="/orders">your orders</a> before you
                 order again.
@@ -116,10 +126,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
             <OrderTermsFields fields={fields} except={[...DEAL, ...NEEDS]} hasOffer={offer !== undefined} />
           </Card>
         </div>
-        <OrderSummary
-          choices={choices}
-          entries={offer || ["maker", "unitPrice"].every(isFilled) ? fields.entries : undefined}
-        />
+        <OrderSummary choices={choices} entries={hasPrice ? fields.entries : undefined} />
       </div>
     </Form>
   );

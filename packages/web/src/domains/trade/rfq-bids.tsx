@@ -31,14 +31,14 @@ export function RfqBids({ view }: { readonly view: RfqView }) {
   const { rfq, bids, lowestPrice } = view;
   const { currency } = rfq.agreement;
   const hidden = rfq.bids.length - bids.length;
+
   const choice: Column<Found<"bid", Bid>> = {
     header: "Winner",
     cell: ({ record }) => record.status === "STANDING" && <ChooseButton view={view} bid={record} />,
   };
-  const columns = [
-    ...webColumns(BID_COLUMNS),
-    ...(view.isBuyer && rfq.status === "CHOOSING" ? [choice] : []),
-  ];
+  const canChoose = view.isBuyer && rfq.status === "CHOOSING";
+  const columns = [...webColumns(BID_COLUMNS), ...(canChoose ? [choice] : [])];
+
   return (
     <Card title="Bids">
       <Table

@@ -96,6 +96,7 @@ function Product({ seal, unitId, unit }: Subject) {
 
 function Challenge({ id, seal, unitId, unit, chip }: Subject) {
   const start = useAction();
+
   const check = (present: SealChip) =>
     start({
       title: "Check the chip",
@@ -117,9 +118,11 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
         openPage(`${page}/${idToText("seal", id)}`);
       },
     });
+
   if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND")) {
     return <TagActions seal={id} unit={unitId} status={seal.status} />;
   }
+
   if (seal.status !== "ACTIVE") {
     return (
       <Notice tone="danger" title="This seal is not active, so its chip cannot be checked">
@@ -127,6 +130,7 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
       </Notice>
     );
   }
+
   if (chip === undefined) {
     return (
       <Card
@@ -139,6 +143,7 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
       </Card>
     );
   }
+
   return (
     <Card
       title="The chip is available"

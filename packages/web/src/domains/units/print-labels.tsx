@@ -33,6 +33,7 @@ export function PrintLabels({
   const [serials, setSerials] = useState("");
   const [printer, setPrinter] = useState("pdf");
   const [barcode, setBarcode] = useState<(typeof BARCODES)[number]["value"]>("qr");
+
   const save = async (): Promise<void> => {
     const { printLabels } = await import("@touchmark/tasks/labels");
     const format = printer === "pdf" ? "pdf" : "zpl";
@@ -46,6 +47,7 @@ export function PrintLabels({
     });
     download(`labels.${format}`, new Uint8Array(bytes));
   };
+
   return (
     <LocalPrompt
       buttonLabel="Print labels"

@@ -43,6 +43,12 @@ const DESIGNED_TASKS: readonly AnyTask[] = [
 ];
 const OTHER_TASKS = tasksIn(tasks).filter((it) => !MAIN_TASKS.includes(it) && !DESIGNED_TASKS.includes(it));
 
+/** The rights that a transfer starts with. Empty means both ownership and custody. */
+function rightsToTransfer(me: Me, { owner, custodian }: Unit): string {
+  if (!isMe(me, owner)) return "custody";
+  return isMe(me, custodian) ? "" : "ownership";
+}
+
 export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) {
   const { status, order, offer, owner, custodian, flag } = unit.record;
   const isInOrder = status === "MADE" && order !== undefined;
@@ -55,14 +61,13 @@ export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) 
     },
     [unit.record.seq],
   );
+
   const fixed = { unit: idToText("unit", unit.id) };
-  const isMovable =
-    (status === "MADE" || status === "LIVE") &&
-    !unit.record.isInTransit &&
-    !offer &&
-    flag === "none" &&
-    (isMe(me, owner) || isMe(me, custodian));
-  const only = !isMe(me, owner) ? "custody" : isMe(me, custodian) ? "" : "ownership";
+  const isFree = !unit.record.isInTransit && !offer && flag === "none";
+  const isMine = isMe(me, owner) || isMe(me, custodian);
+  const isMovable = (status === "MADE" || status === "LIVE") && isFree && isMine;
+  const only = rightsToTransfer(me, unit.record);
+
   return (
     <Loaded load={isHandledByOrder} inline>
       {(isHandled) =>

@@ -55,9 +55,11 @@ export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
   const check = useAuthenticity(id, record.seq);
   const authenticity = valueOfLoad(check);
+
   const sealBadges = seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />);
   const isDelivery =
     offer?.what === "custody" && isMe(me, offer.to) && (record.status === "MADE" || isMe(me, owner));
+
   return (
     <>
       <div class="with-picture">

@@ -20,8 +20,12 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
   const unit = record ?? (await client.require(namedUnits, id));
   const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
   const passes = (await client.get(unitCertificates, id)) ?? [];
+
   const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
   const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
+
+  const held = isHeld && record && me && (await readHeldUnit(client, { unit: { id, record }, me }));
+
   return {
     status: unit.flag === "none" ? undefined : <Badge tone="danger">Reported {unit.flag}</Badge>,
     description: <DesignTitle version={unit.version} />,
@@ -45,9 +49,9 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
     ],
     main: (
       <>
-        {isHeld && record && me && (
+        {held && (
           <Card>
-            <HeldUnit {...(await readHeldUnit(client, { unit: { id, record }, me }))} />
+            <HeldUnit {...held} />
           </Card>
         )}
         <Certificates ids={passes} />

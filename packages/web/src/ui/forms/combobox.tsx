@@ -19,6 +19,7 @@ export function Combobox(props: ComboboxProps) {
   const { value, options = [], status, onChoose, onToggle } = props;
   const id = useId();
   const [marked, mark] = useState<string>();
+
   const isOpen = props.options !== undefined;
   const at = Math.max(
     options.findIndex((it) => it.value === marked),
@@ -26,6 +27,7 @@ export function Combobox(props: ComboboxProps) {
   );
   const active = options[at];
   useEffect(() => void document.getElementById(`${id}-${at}`)?.scrollIntoView({ block: "nearest" }), [at]);
+
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key === "ArrowDown" && !isOpen) onToggle?.(true);
     else if (event.key === "ArrowDown") mark(options[(at + 1) % options.length]?.value);
@@ -35,11 +37,13 @@ export function Combobox(props: ComboboxProps) {
     else return;
     event.preventDefault();
   };
+
   const onInput = (text: string): void => {
     mark(undefined);
     props.onChange(text);
     onToggle?.(true);
   };
+
   return (
     <Field {...props}>
       {(control) => (

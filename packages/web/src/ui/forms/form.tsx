@@ -29,9 +29,11 @@ export function Form(props: FormProps) {
     onCancel,
     cancelLabel = "Cancel",
   } = props;
+
   const form = useRef<HTMLFormElement>(null);
   const latest = useRef(props);
   latest.current = props;
+
   const { submit, isBusy, error } = useSubmit(async () => {
     // A quantity is incomplete until the unit of its goods has been read.
     while (form.current?.querySelector("input[aria-busy=true]")) {
@@ -39,10 +41,12 @@ export function Form(props: FormProps) {
     }
     if (form.current) await latest.current.onSubmit();
   });
+
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     void submit();
   };
+
   return (
     <form ref={form} class="stack" onSubmit={onSubmit}>
       {props.children}

@@ -12,6 +12,7 @@ const NO_LOT = { value: "none", label: "Material that is not registered" };
 /** Proposes the oldest lot of the ordered material that is not recalled. A maker without lots gets no form. */
 export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView }) {
   const [choice, setChoice] = useState<string>();
+
   return (
     <Read live inline read={(client) => lotsForPurchase(client, order)}>
       {(stock) => {
@@ -20,14 +21,17 @@ export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView 
           label: `${shortId("lot", lot)}: ${quantityText(record.left, record.unit)} of ${record.class}${isRecalled ? ", with a warning" : ""}`,
           isRecalled,
         }));
+
         const value = choice ?? lots.find((it) => !it.isRecalled)?.value ?? "";
         const chosen = lots.find((it) => it.value === value);
+
         const fixed = {
           order: idToText("ordr", id),
           lot: chosen?.value ?? [],
           withoutLot: value === NO_LOT.value ? "true" : [],
           ...(chosen === undefined && { used: [] }),
         };
+
         const options = [...(value === "" ? [{ value, label: "Choose a lot" }] : []), ...lots, NO_LOT];
         const hint = "If this lot is ever recalled, the buyer is notified.";
         const select = (

@@ -104,11 +104,13 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
       </Stage>
     );
   }
+
   if (outcome === undefined) return null;
   const refund = payoutTotal(
     payouts.filter((it) => it.purpose === "refund" || it.purpose === "early refund"),
   );
   const isPaid = outcome.units > 0;
+
   return (
     <Stage title={settledNotice(order, outcome).title}>
       {isBuyer ? "The maker has" : "You have"} {isPaid ? "been" : "not been"} paid.{" "}
@@ -206,6 +208,7 @@ function BuyerStage(props: OpenProps) {
   const maker = <ParticipantName id={terms.maker} />;
   const deadline = <Time isDate value={next.until} />;
   const arrival = <Time isDate value={shop.arrivalTime(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
+
   if (status === "PLACED") {
     return (
       <Stage
@@ -216,9 +219,11 @@ function BuyerStage(props: OpenProps) {
       </Stage>
     );
   }
+
   if (shippedAt === undefined && view.lateNotes.length > 0) {
     return <Stage title={<>{maker} has not shipped your order yet</>}>Your payment is still on hold.</Stage>;
   }
+
   if (shippedAt === undefined) {
     return (
       <Stage
@@ -230,6 +235,7 @@ function BuyerStage(props: OpenProps) {
       </Stage>
     );
   }
+
   return (
     <Stage title="Your order is on its way" actions={<Responses {...props} />}>
       It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by{" "}
@@ -260,6 +266,7 @@ function NewOrder({ view, delivery }: ActionProps) {
 
 function Making({ view, jobReason }: ActionProps & { readonly jobReason: string | undefined }) {
   const { id, order } = view;
+
   const download = async (client: TaskClient) => {
     const { file, name } = await shop.orderedFile(client, id, await shop.readOrderedPart(client, id, order));
     await client.confirmNow({
@@ -269,9 +276,11 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
     });
     await saveFile(client, file, name);
   };
+
   const [fileCheck, setFileCheck] = useState<TaskResult>();
   const usesJob = jobReason !== undefined || order.jobs.length > 0;
   const mayLeave = shop.mayLeavePurchase(order, useClient());
+
   const actions = (
     <>
       {!usesJob && <MarkMade view={view} />}
@@ -282,6 +291,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
       {mayLeave && <OrderTask view={view} task={leaveOrder} variant="quiet" />}
     </>
   );
+
   return (
     <>
       <Stage title="Make the order" actions={actions}>
@@ -366,6 +376,7 @@ function MakerStage(props: OpenProps) {
     );
   }
   if (status === "READY") return <Made view={view} />;
+
   const actions = (
     <>
       <OrderTask view={view} task={shipOrder}>

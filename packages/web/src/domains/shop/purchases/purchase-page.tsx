@@ -52,6 +52,25 @@ interface ViewProps {
   readonly view: PurchaseView;
 }
 
+function PassportLinks({ units }: Pick<ViewProps["view"], "units">) {
+  return (
+    <Disclosure
+      summary={units.length === 1 ? "Product passport" : "Product passports"}
+      startsOpen={units.length <= OPEN_PASSPORTS_MAX}
+    >
+      <ul class="row disclosed small">
+        {units.map(({ id, serial }) => (
+          <li key={serial}>
+            <a href={`/p/${idToText("unit", id)}`}>
+              <bdi>{serial}</bdi>
+            </a>
+          </li>
+        ))}
+      </ul>
+    </Disclosure>
+  );
+}
+
 function Product({ view, part }: ViewProps & { readonly part: OrderedPart | undefined }) {
   const { order, party, units, outcome, expected } = view;
   const isAsAgreed = outcome === undefined && expected === undefined;
@@ -59,6 +78,10 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
   const { currency } = terms;
   const deposit = party === "buyer" ? terms.arbiterFee : terms.bond;
   const hasPassports = party === "maker" || order.shippedAt !== undefined;
+
+  const hasPackingSlip = party === "maker" && order.committedAt !== undefined && order.status !== "CANCELLED";
+  const hasMessages = useHasMessages();
+
   return (
     <Card>
       <div class="with-picture purchase-product">
@@ -93,10 +116,10 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
           <AmountRow label="Refundable deposit" amount={deposit} currency={currency} />
         )}
       </dl>
-      {useHasMessages() && (
+      {hasMessages && (
         <div class="row">
           <DocumentButton title="Receipt" read={(it, client) => it.orderReceipt(client, view.id)} />
-          {party === "maker" && order.committedAt !== undefined && order.status !== "CANCELLED" && (
+          {hasPackingSlip && (
             <DocumentButton
               title="Packing slip"
               read={(it, client) => it.orderPackingSlip(client, view.id)}
@@ -104,22 +127,7 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
           )}
         </div>
       )}
-      {hasPassports && units.length > 0 && (
-        <Disclosure
-          summary={units.length === 1 ? "Product passport" : "Product passports"}
-          startsOpen={units.length <= OPEN_PASSPORTS_MAX}
-        >
-          <ul class="row disclosed small">
-            {units.map(({ id, serial }) => (
-              <li key={serial}>
-                <a href={`/p/${idToText("unit", id)}`}>
-                  <bdi>{serial}</bdi>
-                </a>
-              </li>
-            ))}
-          </ul>
-        </Disclosure>
-      )}
+      {hasPassports && units.length > 0 && <PassportLinks units={units} />}
     </Card>
   );
 }
@@ -221,6 +229,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
   const load = useLiveRead((client) => readDelivery(client, id, party === "maker"), [idToText("ordr", id)]);
   // The address and the tracking details follow their transaction, without a new block.
   usePolling(load.reload, order.until !== undefined);
+
   const delivery = valueOfLoad(load);
   const [status, tone] = orderBadge(order);
   const description = (
@@ -237,6 +246,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
       )}
     </>
   );
+
   return (
     <Page title={title} badge={<Badge tone={tone}>{status}</Badge>} description={description} back={BACK}>
       <OrderWarnings view={view} />

@@ -59,9 +59,12 @@ async function ownLocation(client: TaskClient): Promise<RateCard["location"]> {
 export function RateCardPage() {
   const { card: named } = useRoute().params;
   const card = named === "new" ? undefined : named;
+
   const codes = valueOfLoad(useCurrencyCodes());
   const [chosen, choose] = useState<string>();
   const code = chosen ?? codes?.[0];
+  const canChooseCurrency = card === undefined && codes !== undefined && codes.length > 1;
+
   return (
     <Page
       title={card === undefined ? "Set up your prices" : "Change your prices"}
@@ -71,7 +74,7 @@ export function RateCardPage() {
       <SignedIn to="set your prices">
         {() => (
           <>
-            {card === undefined && codes !== undefined && codes.length > 1 && (
+            {canChooseCurrency && (
               <Select
                 label="Currency"
                 options={codes.map((it) => ({ value: it, label: it }))}
@@ -100,10 +103,12 @@ function Place({ fields }: { readonly fields: TaskFields }) {
   const [initialTown = ""] = textsOf(fields, "town");
   const [town, setTown] = useState(initialTown);
   const towns = valueOfLoad(useLoad(() => townsOf(country), [country])) ?? [];
+
   const onTown = (text: string) => {
     setTown(text);
     fields.set("town", text);
   };
+
   return (
     <div class="columns">
       <Select
@@ -134,10 +139,12 @@ function RateCardForm({ card, currency, initial }: Start) {
     currency,
     required: ["materials", "zones"],
   });
+
   // Without an entry, the task would keep the card's current discounts.
   const entries = { ...fields.entries, discounts: [...textsOf(fields, "discounts"), NO_DISCOUNTS] };
   const submit = () =>
     start(setRateCard, entries, { onError: fields.showError, onDone: () => route(BACK.href) });
+
   return (
     <Form submitLabel={setRateCard.title} onSubmit={submit}>
       <div class="with-aside">
