@@ -13,6 +13,9 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     const program = withOverview(rootCommand(io.out, io.err), disabled);
     hideDomains(program, disabled);
     program.outputHelp();
-  } else return await (await import("./program.ts")).runCommand(argv, io);
+  } else {
+    const { runCommand } = await import("./program.ts");
+    return await runCommand(argv, io);
+  }
   return (await io.flush()) === undefined ? 0 : 1;
 }

@@ -114,9 +114,8 @@ export async function startMail(devnet: Mailbox["devnet"]): Promise<() => void> 
 
 /** The mail to this address, newest first. */
 export async function mailTo({ devnet }: Mailbox, email: string): Promise<readonly DevnetMail[]> {
-  const mails: readonly DevnetMail[] = JSON.parse(
-    await (await fetch(`${mailViewerUrl(devnet)}/mail.json`)).text(),
-  );
+  const response = await fetch(`${mailViewerUrl(devnet)}/mail.json`);
+  const mails: readonly DevnetMail[] = JSON.parse(await response.text());
   return mails.filter((it) => it.to === email);
 }
 

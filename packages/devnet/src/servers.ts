@@ -51,12 +51,9 @@ async function createApiKey(settings: ServerPlan["settings"]): Promise<string> {
   const { ApiKeys, openSharedDatabase } = await import("@touchmark/integrations");
   const shared = await openSharedDatabase(settings);
   try {
+    const apiKeys = await ApiKeys.open(shared);
     // A name is never reused, and the file of an earlier key may have been deleted.
-    return await (await ApiKeys.open(shared)).create(`demo-${Date.now()}`, [
-      "tasks:read",
-      "tasks:write",
-      "webhooks",
-    ]);
+    return await apiKeys.create(`demo-${Date.now()}`, ["tasks:read", "tasks:write", "webhooks"]);
   } finally {
     await shared.close();
   }

@@ -27,7 +27,10 @@ function describeChip({ uid, chip }: SealChip) {
 /** The home can also hold its user's own keys, so the ledger must confirm that this one is a machine's. */
 async function machineKey(actors: Actors, query: URLSearchParams): Promise<{ readonly seed?: string }> {
   const key = hexParameter(query, "key");
-  if ((await (await actors.as("mia")).get(keys, key))?.kind !== "machine") return {};
+  const client = await actors.as("mia");
+  const registered = await client.get(keys, key);
+  if (registered?.kind !== "machine") return {};
+
   const directory = join(actors.devnet.directory, "keys");
   const file = readdirSync(directory)
     .filter((name) => name.endsWith(".json"))

@@ -247,7 +247,8 @@ export function addOperationCommands(
     if (names.every((it) => omitted.includes(it))) {
       inDomain(optionalDomainOf("operation", names[0] ?? ""), command);
     }
-    if (needsVerbs(noun)) for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
+    if (!needsVerbs(noun)) continue;
+    for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
   listCommand(omitted)(program, sessionOf);
 }

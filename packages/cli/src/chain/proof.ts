@@ -23,11 +23,14 @@ const getCommand = command("chain proof get <key>", {
       "Use an id such as unit1…, a currency code, or acct1…/EUR.",
     );
   }
+
   const { api } = session;
   const trusted = await session.trusted();
   const chainId = trusted?.chainId ?? (await api.status()).chainId;
-  const head = await (await session.light())?.readHead();
+  const light = await session.light();
+  const head = await light?.readHead();
   const file = await fetchProof(api, chainId, key);
+
   // Do not output a proof that would fail verification, or that the node has replayed (N-150).
   const proven = trusted && verifyProofFile(trusted, file);
   if (proven !== undefined && head !== undefined && proven.height < head.header.height) {
@@ -37,6 +40,7 @@ const getCommand = command("chain proof get <key>", {
       `got height ${proven.height}, expected at least ${head.header.height}`,
     );
   }
+
   session.io.out(`${JSON.stringify(file)}\n`);
 });
 

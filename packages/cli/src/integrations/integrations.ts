@@ -200,7 +200,9 @@ const readmitCommand = databaseCommand("integrations readmit <account>", {
   examples: ["integrations readmit acct1… --as mia"],
   onAnyReplica: true,
 }).onOpen(async ({ cli, shared, library }, account: string) => {
-  if (!(await (await library.SignOnStore.open(shared)).readmit(account))) {
+  const store = await library.SignOnStore.open(shared);
+  const isReadmitted = await store.readmit(account);
+  if (!isReadmitted) {
     throw usageError(`nobody signs in as ${account}`, "Use the full id that the refused sign-in shows.");
   }
   cli.done({ message: "The person can sign in again.", fields: { account } });

@@ -22,7 +22,10 @@ export class Latencies {
   }
 
   add(ms: number): void {
-    for (const [limit, count] of this.overLimit) if (ms > limit) this.overLimit.set(limit, count + 1);
+    for (const [limit, count] of this.overLimit) {
+      if (ms > limit) this.overLimit.set(limit, count + 1);
+    }
+
     const bucket = Math.max(0, Math.ceil(Math.log(ms / MIN_MS) / LOG_BUCKET_RATIO));
     this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
     this.count++;

@@ -147,6 +147,7 @@ export class ManufacturingSetup {
     const content = { contentDigest: randomDigest(), salt: randomDigest() };
     await this.send(designer, op("design.claim", { claim: this.proofs.claim(designer.id, content) }));
     await systemTimer.sleep(CLAIM_AGE_MS, this.signal);
+
     const free = Amount.of(0);
     const registration = op("design.register", {
       ...content,
@@ -166,6 +167,7 @@ export class ManufacturingSetup {
       characteristics: CHARACTERISTICS,
       authors: [{ payee: designer.id, bps: 10_000 }],
     });
+
     // The operation creates the design first, and then its version.
     const version = createdId("vers", await this.send(designer, registration), 0, 1);
     this.retirements.push({ by: designer, operation: op("design.retire", { version }) });

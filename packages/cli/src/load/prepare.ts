@@ -145,7 +145,8 @@ async function arbiterOf(session: Session, { names, source }: KeyNames): Promise
 /** Without a genesis nothing can be proven, so this assumes the default. */
 async function minArbiterFee(session: Session): Promise<Amount> {
   const { number, defaultValue } = PARAMETERS.arbiterFeeMin;
-  const proven = await (await session.light())?.read(parameters, number);
+  const light = await session.light();
+  const proven = await light?.read(parameters, number);
   return Amount.of(Number(proven?.value?.value ?? defaultValue));
 }
 

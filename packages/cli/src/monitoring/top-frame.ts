@@ -165,9 +165,10 @@ function partsOf(span: Span): readonly [text: string, style?: Style] {
 function validatorLine(validator: OverviewValidator, overview: Overview): Line {
   const { key, name = "", status } = validator;
   const isLeader = overview.consensus !== undefined && equalBytes(key, overview.consensus.leader);
+  const inactiveColour = status === "SUSPENDED" ? "red" : "yellow";
   const cells: Line = [
     `${keyText(key)}${isLeader ? "*" : ""}`,
-    status === "ACTIVE" ? "active" : [status.toLowerCase(), status === "SUSPENDED" ? "red" : "yellow"],
+    status === "ACTIVE" ? "active" : [status.toLowerCase(), inactiveColour],
     ...healthCells(validator, overview),
   ];
   const padded = COLUMNS.map(([, width], at): Span => {

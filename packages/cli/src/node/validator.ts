@@ -41,7 +41,9 @@ async function rotate(session: Session, signer: Signer, options: SubmitFlags): P
 
 /** The rotation comes first, so that it does not depend on the main chain. A repeated command only claims the new key. */
 async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
-  const isRotated = (await (await session.light())?.read(validators, signer.publicKey))?.value !== undefined;
+  const light = await session.light();
+  const entry = await light?.read(validators, signer.publicKey);
+  const isRotated = entry?.value !== undefined;
   if (!isRotated) await rotate(session, signer, options);
   if (options.signOnly === true || session.isDryRun) return;
   const id = savedChannelId(session, channel);

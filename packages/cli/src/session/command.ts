@@ -35,7 +35,9 @@ export function addCommand(program: Command, usage: string, declaration: Command
   if (typeof argument === "object") added.addArgument(argument);
   else for (const it of added.registeredArguments) it.description = argument ?? "";
   withFlags(withExample(added, ...examples), flags);
-  return csv === false ? added : withCsv(added, ...(csv === true ? [] : csv));
+  if (csv === false) return added;
+  const tables = csv === true ? [] : csv;
+  return withCsv(added, ...tables);
 }
 
 /** Receives the command's arguments, its flags and the command itself. */

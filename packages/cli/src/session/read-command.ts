@@ -92,7 +92,9 @@ function printJson(cli: Invocation, read: AnyRead, data: unknown): void {
   if (!Array.isArray(items)) return cli.out.record(json);
   cli.out.list([], items, "");
   if (next !== undefined) cli.out.record({ next });
-  if (Array.isArray(warnings)) for (const it of warnings) cli.warn(it);
+  if (Array.isArray(warnings)) {
+    for (const warning of warnings) cli.warn(warning);
+  }
   // On standard output, a script would take this for a row.
   cli.session.io.err(`${JSON.stringify({ list })}\n`);
 }

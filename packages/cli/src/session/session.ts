@@ -124,8 +124,8 @@ export class Session {
 
     this.main = main;
     this.trustFile = trust;
-    this.out =
-      main?.isCsv === true ? main.out : new Output(this.io, json, csv ? { out: io.out, table } : undefined);
+    const csvTarget = csv ? { out: io.out, table } : undefined;
+    this.out = main?.isCsv === true ? main.out : new Output(this.io, json, csvTarget);
     this.isCsv = csv;
     this.isJson = json;
     this.isDryRun = options.dryRun === true;

@@ -141,7 +141,8 @@ export class Output {
 
   /** Prints lines of text. They are omitted with --json. */
   note(...lines: readonly string[]): void {
-    if (!this.isJson) for (const line of lines) this.io.out(`${formatValue(line)}\n`);
+    if (this.isJson) return;
+    for (const line of lines) this.io.out(`${formatValue(line)}\n`);
   }
 
   /** Prints one timestamped line of a long-running command. With --json, `fields` replace the text. */

@@ -163,7 +163,9 @@ async function checkBalances({ out, channel }: Demo, chains: Chains, watches: re
   if (MEMBERS.some((name) => EXPECTED[name].some((amount, chain) => change(name, chain) !== amount))) {
     throw mismatchError("the balances differ from the expected amounts");
   }
-  const pool = await (await chains.main.as("sue")).get(channelPools, {
+
+  const sue = await chains.main.as("sue");
+  const pool = await sue.get(channelPools, {
     channel: channel.id,
     currency: CURRENCY,
   });

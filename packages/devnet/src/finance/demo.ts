@@ -86,7 +86,8 @@ async function order(
 /** Makes and delivers the units. Returns the invoice that the proven outcome names, if any. */
 async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undefined> {
   await fulfilOrder(actors, id, "otto", "alice");
-  const outcome = await (await actors.as("alice")).get(orderOutcomes, id);
+  const alice = await actors.as("alice");
+  const outcome = await alice.get(orderOutcomes, id);
   if (outcome?.kind !== "settled") throw mismatchError("the order did not settle");
   return outcome.invoice;
 }

@@ -155,7 +155,8 @@ const LINE = /^touchmark_stage_seconds_(sum|count)\{stage="([a-z]+)"\} (\S+)$/gm
 type StageMetrics = ReadonlyMap<string, number>;
 
 async function scrape(url: string): Promise<StageMetrics> {
-  const text = await (await fetch(url)).text();
+  const response = await fetch(url);
+  const text = await response.text();
   return new Map(
     [...text.matchAll(LINE)].map(([, series, stage, value]) => [`${stage} ${series}`, Number(value)]),
   );

@@ -106,12 +106,14 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   out.note(
     `  ${BUYER}  Requested quotes for ${QUANTITY} × Rover wheel module at up to ${formatCents(3_000)} each`,
   );
+
   const order = await waitFor(client, { deadline, goal: "win the RFQ" }, async () => {
     return (await client.require(rfqs, rfq)).status === "AWARDED" && (await awardedOrder(client, rfq));
   });
   await waitFor(client, { deadline, goal: "ship" }, async () => {
     return (await client.require(orders, order)).status === "SHIPPED";
   });
+
   await receiveOrder(client, { order });
   out.note(`  ${BUYER}  Received the modules, which released the payment`);
   await waitFor(client, { deadline, goal: "see the payment" }, () => Promise.resolve(isPaid()));

@@ -75,7 +75,10 @@ class RelayLog {
   }
 
   private warn(chain: ChainName | undefined, message: string): void {
-    for (const [key, at] of this.loggedAt) if (Date.now() - at > REPEAT_MS) this.loggedAt.delete(key);
+    for (const [key, at] of this.loggedAt) {
+      if (Date.now() - at > REPEAT_MS) this.loggedAt.delete(key);
+    }
+
     if (this.loggedAt.has(`${chain} ${message}`)) return;
     this.loggedAt.set(`${chain} ${message}`, Date.now());
     this.line("warn", chain, message);

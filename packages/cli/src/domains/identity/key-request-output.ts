@@ -9,5 +9,6 @@ export function printKeyRequest(
   ...notes: readonly string[]
 ): void {
   io.out(`${JSON.stringify(keyRequestToJson(request), undefined, isJson ? undefined : 2)}\n`);
-  if (!isJson) for (const note of notes) io.err(`${printable(note)}\n`);
+  if (isJson) return;
+  for (const note of notes) io.err(`${printable(note)}\n`);
 }

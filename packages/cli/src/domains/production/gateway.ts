@@ -54,7 +54,8 @@ async function unlockMeterKeys(cli: Invocation, { inputs }: GatewayConfig) {
 /** Returns the result of `--check`. A gateway can start without a node, so the check can too. */
 async function checkKey({ client }: Invocation): Promise<string> {
   try {
-    await (await loadPackage()).requireMachine(client);
+    const { requireMachine } = await loadPackage();
+    await requireMachine(client);
     return "The configuration is valid, and the key belongs to a machine.";
   } catch (error) {
     const isOffline =

@@ -94,7 +94,10 @@ export class ThreadFormatter {
     const read = async (part: Id<"unit">) =>
       await unlessRestricted(await client.require(namedUnits, part), client.get(unitDetails, part));
     const readable: typeof parts = [];
-    for (const part of depth < DEPTH_MAX ? parts : []) if (await read(part.unit)) readable.push(part);
+    if (depth >= DEPTH_MAX) return readable;
+    for (const part of parts) {
+      if (await read(part.unit)) readable.push(part);
+    }
     return readable;
   }
 

@@ -56,7 +56,8 @@ async function exportUntp(cli: Invocation, unit: Id<"unit">, flags: ExportFlags)
   const signer = await cli.client.signer();
   const proof = await exportPassport(api, trusted, { unit }, crypto);
   const input = { proof, trusted, crypto, did, baseUrl: flags.url ?? api.url };
-  const issued = await (await loadStandards()).issueCredential(input, signer);
+  const { issueCredential } = await loadStandards();
+  const issued = await issueCredential(input, signer);
   if (issued.role === "third party") {
     cli.warn("Your key is not that of the unit's maker or designer, and the credential says so.");
   }
