@@ -112,9 +112,9 @@ export class Agent {
       idempotencyKey: undefined,
       localKey: machineKeys,
     };
-    const client = withCheck({ options: { ...connection, ...unattended, store } }, (it) => {
+    const client = withCheck({ options: { ...connection, ...unattended, store } }, (operation) => {
       // Each retry would add a request, and an approver might approve several.
-      if (it.kind === "approval.request") {
+      if (operation.kind === "approval.request") {
         throw new Declined("the next step exceeds the limit or the roles of the agent's key");
       }
     });
@@ -175,13 +175,15 @@ export class Agent {
     this.changed.clear();
 
     // Commitments come first, because a missed reveal or delivery costs money.
-    for (const it of (await maker?.commitments.open()) ?? []) {
-      const { rfq, order } = it;
+    for (const commitment of (await maker?.commitments.open()) ?? []) {
+      const { rfq, order } = commitment;
       if (order !== undefined) {
         await this.visitOrder(order);
       } else if (rfq !== undefined) {
         await this.trade(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
-          const won = (await followBid(ctx, rfq, it)) ? await awardedOrder(ctx.client, rfq) : undefined;
+          const won = (await followBid(ctx, rfq, commitment))
+            ? await awardedOrder(ctx.client, rfq)
+            : undefined;
           if (won !== undefined) await this.visitOrder(won);
         });
       }

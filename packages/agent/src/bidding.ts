@@ -188,12 +188,16 @@ export async function followBid(
 
 /** The agent's bid that became this order. R-4: the order keeps the time of its winning bid. */
 export async function bidBehind({ client, commitments }: AgentContext, order: Order) {
-  for (const it of await commitments.open()) {
+  for (const commitment of await commitments.open()) {
     const bid =
-      it.order === undefined && it.bid !== undefined ? await client.require(bids, it.bid) : undefined;
+      commitment.order === undefined && commitment.bid !== undefined
+        ? await client.require(bids, commitment.bid)
+        : undefined;
     if (bid?.status !== "AWARDED" || bid.priorityAt !== order.committedAt) continue;
     const { buyer, agreement } = await client.require(rfqs, bid.rfq);
-    if (equalBytes(buyer, order.terms.buyer) && equalBytes(agreement.version, order.terms.version)) return it;
+    if (equalBytes(buyer, order.terms.buyer) && equalBytes(agreement.version, order.terms.version)) {
+      return commitment;
+    }
   }
   return undefined;
 }

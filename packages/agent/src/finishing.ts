@@ -129,8 +129,8 @@ export async function collectInspections(
   const { policy, commitments } = ctx;
   if (policy.inspection === undefined) return [];
   const remaining: InspectionRequest[] = [];
-  for (const it of own.inspecting) {
-    if (await collectUnit(ctx, order, policy.inspection, it)) remaining.push(it);
+  for (const request of own.inspecting) {
+    if (await collectUnit(ctx, order, policy.inspection, request)) remaining.push(request);
   }
   if (remaining.length < own.inspecting.length) await commitments.change(own, { inspecting: remaining });
   return remaining;

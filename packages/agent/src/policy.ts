@@ -246,7 +246,8 @@ async function readSourcing(client: TaskClient, values: Values): Promise<Sourcin
   return {
     suppliers: await values.list("sourcing.suppliers", (it) => resolveParticipant(client, it)),
     premiumBps: await values.one("sourcing.premium", parseShare, 0),
-    ...{ bidding, delivery },
+    bidding,
+    delivery,
   };
 }
 

@@ -186,7 +186,10 @@ async function place(
   await reserveCosts(ctx, order, { material: purchases.reduce((sum, it) => sum + costOf(it), cost) });
   const reference = await referenceOf(ctx, order, purchases.length);
   await createPurchase(client, {
-    ...{ reference, currency, supplier: source.supplier, payment: "receipt" },
+    reference,
+    currency,
+    supplier: source.supplier,
+    payment: "receipt",
     lines: [{ version: source.version, quantity: Quantity.of(need.quantity), price }],
     due: must(policy.purchasing, "the policy's purchasing").delivery,
   });

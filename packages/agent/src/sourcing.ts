@@ -126,7 +126,13 @@ async function requestQuotes(
         await client.parameter("arbiterFeeMin"),
       );
       const { rfq } = await createRfq(client, {
-        ...{ parent, version, quantity, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
+        parent,
+        version,
+        quantity,
+        currency,
+        maxUnitPrice,
+        closesIn: bidding,
+        dueIn: delivery,
         invited: suppliers,
         // Without a grace period, a supplier that fails leaves the lead time for making the part.
         terms: { bond, arbiterFee, lateMax: Duration.of(0n) },
@@ -142,11 +148,11 @@ async function requestQuotes(
 
 /** The designer can raise the royalty after the agent has checked its limits. */
 function withRoyaltyLimit(client: TaskClient, max: Amount): TaskClient {
-  return withCheck(client, (it) => {
+  return withCheck(client, (operation) => {
     if (
-      it.kind === "job.open" &&
-      it.purpose.kind === "stock" &&
-      (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
+      operation.kind === "job.open" &&
+      operation.purpose.kind === "stock" &&
+      (operation.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
     ) {
       throw new Declined("the royalty of a part has just changed");
     }

@@ -81,8 +81,8 @@ async function readStock(
     .filter((it) => !assigned.has(bytesToKey(it.id)))
     .toSorted((a, b) => byExpiryThenAge(a.record, b.record));
   const stock: Found<"lot", Lot>[] = [];
-  for (const it of [...own, ...free]) {
-    if (fits(it.record) && !(await isLotMarked(client, it.id))) stock.push(it);
+  for (const lot of [...own, ...free]) {
+    if (fits(lot.record) && !(await isLotMarked(client, lot.id))) stock.push(lot);
   }
   return stock;
 }

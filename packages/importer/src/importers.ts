@@ -45,7 +45,6 @@ function guessLayout(table: Table): Layout {
 
   const hasBillColumns = bill.isBoard || bill.has("level") || bill.has("part");
   if (hasBillColumns || /bom|bill|ckliste/i.test(table.name)) return BILLS;
-
   if (stock.has("quantity") && /stock|inventory|bestand/i.test(table.name)) return STOCK;
 
   const hasOrderColumns =

@@ -411,13 +411,13 @@ export class Comparison {
   }
 
   private add({ items, part }: Shelf): void {
-    for (const it of items) {
-      if (isAdded(it)) {
-        this.added.add(it.row);
-      } else if (it.known && it.quantity !== undefined && isChanged(it)) {
-        it.row.reject(
+    for (const item of items) {
+      if (isAdded(item)) {
+        this.added.add(item.row);
+      } else if (item.known && item.quantity !== undefined && isChanged(item)) {
+        item.row.reject(
           "quantity",
-          `the row was imported with ${quantityText(it.known.lot.registered, part.unit)}. Give additional stock a new reference, or set the default differences=count.`,
+          `the row was imported with ${quantityText(item.known.lot.registered, part.unit)}. Give additional stock a new reference, or set the default differences=count.`,
         );
       }
     }

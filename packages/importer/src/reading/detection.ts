@@ -205,15 +205,18 @@ export class Detection {
       .filter((it) => !/name$/i.test(it))
       .flatMap((it) => this.columnsFor(it));
     const assumed = this.questions.map((it) => it.choices[0]?.value);
-    const score = (it: Column) => {
-      if (used.includes(it.name) || assumed.includes(it.name)) return -1;
+    const score = (column: Column) => {
+      if (used.includes(column.name) || assumed.includes(column.name)) return -1;
       if (field !== "quantity") {
-        return (isCode(it) ? 2 : Number(!isNumeric(it))) + 4 * Number(/mpn|sku|code|partno/.test(it.key));
+        const valueScore = isCode(column) ? 2 : Number(!isNumeric(column));
+        const nameScore = 4 * Number(/mpn|sku|code|partno/.test(column.key));
+        return valueScore + nameScore;
       }
-      if (!isNumeric(it) || isPosition(it)) return 0;
-      return isCode(it) || (it.at === 0 && /^[01]$/.test(it.values[0] ?? ""))
-        ? 1
-        : 2 + Number(units.some(({ at }) => Math.abs(at - it.at) === 1));
+
+      if (!isNumeric(column) || isPosition(column)) return 0;
+      if (isCode(column) || (column.at === 0 && /^[01]$/.test(column.values[0] ?? ""))) return 1;
+      const isBesideUnit = units.some(({ at }) => Math.abs(at - column.at) === 1);
+      return isBesideUnit ? 3 : 2;
     };
     const filled = this.columns.filter((it) => it.values.length > 0);
     this.ask(
@@ -306,13 +309,11 @@ export class Detection {
       new Set(values).size < Math.min(this.table.rows.length, SAMPLE_VALUES);
     const child = component ?? this.find("component", "(part|item|material)(no|code|id|name)?")[0];
     if (child === undefined) return;
-    const isParent = (it: Column) => {
-      const isProduct = /^produ[ck]t/.test(it.key);
-      return component === undefined
-        ? isProduct && repeats(it)
-        : isProduct ||
-            it.key === "part" ||
-            (repeats(it) && child.values.length >= 2 * new Set(it.values).size);
+    const isParent = (column: Column) => {
+      const isProduct = /^produ[ck]t/.test(column.key);
+      if (component === undefined) return isProduct && repeats(column);
+      if (isProduct || column.key === "part") return true;
+      return repeats(column) && child.values.length >= 2 * new Set(column.values).size;
     };
     const found = this.find("part", POSSIBLE_PARENTS).filter((it) => it.at < child.at && isParent(it));
     this.proposed.set("part", found.slice(0, 1));

@@ -73,7 +73,9 @@ function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetR
 function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
   const labelled = (label: string) =>
     rows.slice(0, PREAMBLE_ROWS_MAX).find((it) => it.cells[0]?.includes(label));
-  const [types, names, start] = ["DocType:", "Column Name:", "Start entering data below"].map(labelled);
+  const types = labelled("DocType:");
+  const names = labelled("Column Name:");
+  const start = labelled("Start entering data below");
   if (names === undefined || start === undefined) return rows;
   let suffix = "";
   const cells = names.cells.map((name, at) => {

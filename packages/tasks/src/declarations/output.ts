@@ -145,9 +145,11 @@ export function outputsIn<T, Part>(outputs: Outputs<T, Part>, medium: Medium) {
 
 /** The outputs that have something to show. */
 export function partsIn<T, Part>(outputs: Outputs<T, Part>, medium: Medium, data: T) {
-  return outputsIn(outputs, medium).flatMap((it) => {
-    const part = it.part(data);
-    return part === undefined ? [] : [{ name: it.name, label: it.label, part, note: it.note?.(data) }];
+  return outputsIn(outputs, medium).flatMap((declared) => {
+    const part = declared.part(data);
+    return part === undefined
+      ? []
+      : [{ name: declared.name, label: declared.label, part, note: declared.note?.(data) }];
   });
 }
 
@@ -182,9 +184,9 @@ export async function tableText<Row>(table: Pick<Table<Row>, "columns" | "rows">
   const rows: Record<string, string | undefined>[] = [];
   // A cell can need a proof, so only one row is read at a time.
   for (const row of table.rows) {
-    const cells = columns.map(async (it) => {
-      const value = it.part(row);
-      return [it.label.toLowerCase(), value && (await valueText(value, it.note?.(row), context))];
+    const cells = columns.map(async (shown) => {
+      const value = shown.part(row);
+      return [shown.label.toLowerCase(), value && (await valueText(value, shown.note?.(row), context))];
     });
     rows.push(Object.fromEntries(await Promise.all(cells)));
   }

@@ -104,7 +104,8 @@ function duration(label: string, hint?: string, { min = SECOND, max = DURATION_M
     parse(it) {
       const value = durationFromText(it);
       if (value !== undefined && value >= min && value <= max) return value;
-      const [from, to] = [min, max].map((limit) => durationToText(Duration.of(limit)));
+      const from = durationToText(Duration.of(min));
+      const to = durationToText(Duration.of(max));
       throw invalid(label, it, `Expected a duration with a unit, from ${from} to ${to}.`);
     },
     display: (it) => durationInWords(it),
@@ -113,7 +114,8 @@ function duration(label: string, hint?: string, { min = SECOND, max = DURATION_M
 
 /** A length of time from now, a UTC time, or a date, which means the end of that day in UTC. */
 function deadline(label: string, hint?: string, { min = SECOND, max = DURATION_MAX }: DurationRange = {}) {
-  const [from, to] = [min, max].map((limit) => durationToText(Duration.of(limit)));
+  const from = durationToText(Duration.of(min));
+  const to = durationToText(Duration.of(max));
   const advice = `Expected a duration such as 14d or a date such as 2027-02-01, between ${from} and ${to} from now.`;
   return parsed<Deadline>(label, hint, {
     control: { kind: "duration", acceptsDate: true },

@@ -79,9 +79,9 @@ export function splitRow(columns: readonly Column[], entry: string): readonly st
 
 /** Replaces each duration such as "14d" with words. */
 export function spellDurations(text: string): string {
-  return text.replaceAll(/(?<=^| )(?:\d+[dhms])+\b/g, (it) => {
-    const duration = durationFromText(it);
-    return duration === undefined ? it : durationInWords(duration);
+  return text.replaceAll(/(?<=^| )(?:\d+[dhms])+\b/g, (written) => {
+    const duration = durationFromText(written);
+    return duration === undefined ? written : durationInWords(duration);
   });
 }
 

@@ -30,9 +30,9 @@ export function bestMatches<T>(
     const isPrefixOf = (word: string) => word.startsWith(typed);
     const isKnown = ranked.some((it) => it.texts.flat().some(isPrefixOf));
     const matches = isKnown || !acceptsTypos ? isPrefixOf : (word: string) => isTypoOf(typed, word);
-    for (const it of ranked) {
-      const at = it.texts.findIndex((words) => words.some(matches));
-      it.rank += at < 0 ? Number.POSITIVE_INFINITY : at;
+    for (const candidate of ranked) {
+      const at = candidate.texts.findIndex((words) => words.some(matches));
+      candidate.rank += at < 0 ? Number.POSITIVE_INFINITY : at;
     }
   }
   return ranked

@@ -107,8 +107,9 @@ export async function goodsOf(
   if (goods === undefined) return undefined;
 
   const names = [goods.name];
-  for (const substitute of Object(item).substitutes ?? [])
+  for (const substitute of Object(item).substitutes ?? []) {
     names.push(await subjects.name("vers", substitute));
+  }
   return { name: names.join(" or "), unit: goods.unit, fields: ["item"] };
 }
 

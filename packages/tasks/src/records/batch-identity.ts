@@ -29,14 +29,16 @@ export async function ofSameBatch<T extends { readonly record: Lot }>(
   const results = new Map([[idToText("lot", batch), true]]);
   const found: T[] = [];
   let identity: string | undefined;
-  for (const it of candidates) {
-    if (!it.record.batch || !it.record.version || !equalBytes(it.record.version, version)) continue;
-    const key = idToText("lot", it.record.batch);
+  for (const candidate of candidates) {
+    const { record } = candidate;
+    if (!record.batch || !record.version || !equalBytes(record.version, version)) continue;
+
+    const key = idToText("lot", record.batch);
     if (!results.has(key)) {
       identity ??= await batchIdentity(client, lot);
-      results.set(key, identity === (await batchIdentity(client, it.record)));
+      results.set(key, identity === (await batchIdentity(client, record)));
     }
-    if (results.get(key)) found.push(it);
+    if (results.get(key)) found.push(candidate);
   }
   return found;
 }

@@ -114,7 +114,6 @@ export async function resolve<Kind extends IdKind, V>(
     `no ${wanted} matches ${name}`,
     `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
     "NOT_FOUND",
-    { fix: undefined },
   );
 }
 
@@ -124,10 +123,10 @@ export async function preferUnreversed<T extends { readonly id: Uint8Array }>(
   found: T[],
 ): Promise<T[]> {
   const live: T[] = [];
-  for (const it of found) {
-    const id = toId("lot", it.id);
+  for (const match of found) {
+    const id = toId("lot", match.id);
     const batch = (await client.get(lots, id).catch(ignoreDenial))?.batch ?? id;
-    if ((await client.get(batches, batch))?.isReversed !== true) live.push(it);
+    if ((await client.get(batches, batch))?.isReversed !== true) live.push(match);
   }
   return live.length > 0 ? live : found;
 }

@@ -125,9 +125,9 @@ export async function unitProcessLines(client: TaskClient, unit: Id<"unit">): Pr
   if (steps === undefined) return [PROCESS_UNAVAILABLE];
   const results = steps.length === 0 ? [] : (await processComparer(client, steps)(unit)).results;
   return await Promise.all(
-    results.map(async (it) => {
-      const signer = await signerName(client, it);
-      return `${describeProcessStep(it.step)}: ${stepStatusText(it)}${signer ? `, signed by ${signer}` : ""}`;
+    results.map(async (result) => {
+      const signer = await signerName(client, result);
+      return `${describeProcessStep(result.step)}: ${stepStatusText(result)}${signer ? `, signed by ${signer}` : ""}`;
     }),
   );
 }
@@ -151,9 +151,13 @@ export async function readOrderProcess(
   for (let at = 0; at < units.length; at += UNITS_AT_ONCE) {
     const compared = units.slice(at, at + UNITS_AT_ONCE).map((it) => compare(it, PROCESS_EVENTS_MAX));
     for (const { serial, results } of await Promise.all(compared)) {
-      for (const it of results) {
-        const key = JSON.stringify([it.step.name, stepStatusText(it), it.signer && bytesToKey(it.signer.id)]);
-        groups.set(key, { ...it, serials: [...(groups.get(key)?.serials ?? []), serial] });
+      for (const result of results) {
+        const key = JSON.stringify([
+          result.step.name,
+          stepStatusText(result),
+          result.signer && bytesToKey(result.signer.id),
+        ]);
+        groups.set(key, { ...result, serials: [...(groups.get(key)?.serials ?? []), serial] });
       }
     }
   }

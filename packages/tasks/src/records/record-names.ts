@@ -76,8 +76,8 @@ export async function isNamed(
   if (matches(await recordName(client, kind, id, record))) return true;
   const version = await versionOf(client, kind, id, record);
   if (!(version instanceof Uint8Array)) return false;
-  const hasNumber = async (it: Id<"vers">) => {
-    const { part } = await client.require(designVersions, it);
+  const hasNumber = async (versionId: Id<"vers">) => {
+    const { part } = await client.require(designVersions, versionId);
     return part !== undefined && [part.number, partLabel(part)].some(matches);
   };
   if (await hasNumber(toId("vers", version))) return true;

@@ -58,9 +58,11 @@ export async function findSerials(
   if (whole.items.length > 0 || slash < 1) return whole;
   const found = await search(client, text.slice(slash + 1), pagesMax);
   const items: SerialItem[] = [];
-  for (const it of found.items) {
-    const part = (await client.get(designVersions, it.version).catch(ignoreDenial))?.part;
-    if ([shortIdText(it.record), it.batchNumber, part?.number].includes(text.slice(0, slash))) items.push(it);
+  for (const item of found.items) {
+    const part = (await client.get(designVersions, item.version).catch(ignoreDenial))?.part;
+    if ([shortIdText(item.record), item.batchNumber, part?.number].includes(text.slice(0, slash))) {
+      items.push(item);
+    }
   }
   return { ...found, items };
 }

@@ -18,9 +18,9 @@ export async function serverOf(client: TaskClient, account: Id<"acct">): Promise
 
 /** The servers of the participants that have the role now and are not suspended. The list is proven. */
 export async function listServers(client: TaskClient, role: Role): Promise<readonly ListedServer[]> {
-  const checked = ((await client.get(servers, SINGLETON_KEY)) ?? []).map(async (it) => {
-    const participant = await client.require(participants, it.participant);
-    return participant.status === "VERIFIED" && hasRole(participant, role, client.now()) ? [it] : [];
+  const checked = ((await client.get(servers, SINGLETON_KEY)) ?? []).map(async (server) => {
+    const participant = await client.require(participants, server.participant);
+    return participant.status === "VERIFIED" && hasRole(participant, role, client.now()) ? [server] : [];
   });
   return (await Promise.all(checked)).flat();
 }

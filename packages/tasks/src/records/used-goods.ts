@@ -155,8 +155,11 @@ async function markLines(client: TaskClient, used: readonly UsedGoods[]) {
     const isHidden = warned.has(textOf(goods)) && found.every((it) => it.kind === "failureResolved");
     if (found.length === 0 && !isHidden) continue;
     const name = await nameOf(client, goods);
-    for (const it of found) {
-      lines.push({ text: `${name}. ${describeWarning(it)}`, isResolved: it.kind === "failureResolved" });
+    for (const warning of found) {
+      lines.push({
+        text: `${name}. ${describeWarning(warning)}`,
+        isResolved: warning.kind === "failureResolved",
+      });
     }
     if (isHidden) {
       lines.push({

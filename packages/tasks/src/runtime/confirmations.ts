@@ -81,8 +81,9 @@ export class Confirmations<Summary, Operations> {
     step.isCompleted ||= completes;
     step.answered = step.answered.then(async () => {
       const completed = completes ? await this.hooks.complete(waiting, ops) : waiting;
-      for (const it of completes && step.check ? await step.check(completed, ops) : completed) {
-        await this.hooks.show(it);
+      const checked = completes && step.check ? await step.check(completed, ops) : completed;
+      for (const summary of checked) {
+        await this.hooks.show(summary);
       }
     });
     return step.answered;

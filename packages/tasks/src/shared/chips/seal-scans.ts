@@ -121,9 +121,9 @@ function isScanDue({ profile, status }: PublicSeal, purpose: ProofPurpose): bool
 /** An earlier attempt's transaction does not cover the seals that have become due since. */
 async function scanRemaining(client: TaskClient, run: Run, scans: readonly Scan[], purpose: ProofPurpose) {
   const left: Scan[] = [];
-  for (const it of scans) {
-    const record = await client.get(publicSeals, it.seal);
-    if (record !== undefined && isScanDue(record, purpose)) left.push(it);
+  for (const scan of scans) {
+    const record = await client.get(publicSeals, scan.seal);
+    if (record !== undefined && isScanDue(record, purpose)) left.push(scan);
   }
   const step = `remaining ${purpose.kind} ${left.map((it) => bytesToHex(it.seal))}`;
   if (left.length > 0) await submitScans(client, run, step, left, purpose);

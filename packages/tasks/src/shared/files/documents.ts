@@ -49,14 +49,15 @@ export function returnUnstored(client: TaskClient, documents: readonly (Document
     "Your account is suspended, so your text and files were not stored. Send them unchanged to the other parties yourself.",
   );
   const { saveText } = client.options;
-  for (const it of documents) {
-    if (it?.text === undefined) continue;
-    if (saveText !== undefined) saveText(it.name, it.text);
-    else {
+  for (const document of documents) {
+    if (document?.text === undefined) continue;
+    if (saveText !== undefined) {
+      saveText(document.name, document.text);
+    } else {
       // A terminal does not preserve white space or control characters.
-      const bytes = Array.from(new TextEncoder().encode(it.text), (byte) => String.fromCharCode(byte));
+      const bytes = Array.from(new TextEncoder().encode(document.text), (byte) => String.fromCharCode(byte));
       client.warn(
-        `This is the only copy of ${it.name}. Decode it from Base64 and keep it: ${btoa(bytes.join(""))}`,
+        `This is the only copy of ${document.name}. Decode it from Base64 and keep it: ${btoa(bytes.join(""))}`,
       );
     }
   }

@@ -79,7 +79,7 @@ async function notEntitledError(
   if (isMachine) {
     const advice =
       "A machine needs an active licence of its owner. Repeat the command with the owner's key first.";
-    return new InputError(message, advice, "NOT_ENTITLED", { fix: undefined });
+    return new InputError(message, advice, "NOT_ENTITLED");
   }
 
   const subject = file.record.attachedTo;
@@ -148,9 +148,9 @@ async function findCase(client: TaskClient, { id, record }: FileRef): Promise<En
   const of = idToText("acct", me);
   const subject = record.attachedTo;
   if (subject === undefined) return undefined;
-  const challenges = linkedRecords(client, fileRequests, of, (it) => {
-    const isOpen = it.status === "CHALLENGED" && !it.isMachineOnly;
-    return isOpen && equalBytes(it.file, id) && isSame(it.challenge?.arbiter, me);
+  const challenges = linkedRecords(client, fileRequests, of, (candidate) => {
+    const isOpen = candidate.status === "CHALLENGED" && !candidate.isMachineOnly;
+    return isOpen && equalBytes(candidate.file, id) && isSame(candidate.challenge?.arbiter, me);
   });
   for await (const { id: request } of challenges) return { kind: "challenge", request };
   if (
@@ -159,9 +159,12 @@ async function findCase(client: TaskClient, { id, record }: FileRef): Promise<En
   ) {
     return { kind: "contest", version: subject.id };
   }
-  const disputes = linkedRecords(client, orders, of, (it) => {
-    const isAbout = isSame(subject.kind === "kit" ? it.terms.kit : it.terms.version, subject.id);
-    return isAbout && it.status === "DISPUTED" && equalBytes(currentArbiter(it), me);
+  const disputes = linkedRecords(client, orders, of, (candidate) => {
+    const isAbout = isSame(
+      subject.kind === "kit" ? candidate.terms.kit : candidate.terms.version,
+      subject.id,
+    );
+    return isAbout && candidate.status === "DISPUTED" && equalBytes(currentArbiter(candidate), me);
   });
   for await (const { id: order } of disputes) return { kind: "dispute", order };
   return undefined;

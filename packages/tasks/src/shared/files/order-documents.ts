@@ -56,8 +56,8 @@ export async function storeDocuments(
   }
   const access = readers === "public" ? { isPublic: true } : { readers };
   const ids: Id<"file">[] = [];
-  for (const it of documents) {
-    if (it !== undefined) ids.push((await storeFile(client, { ...it, ...access }, run)).id);
+  for (const document of documents) {
+    if (document !== undefined) ids.push((await storeFile(client, { ...document, ...access }, run)).id);
   }
   return ids;
 }

@@ -71,9 +71,9 @@ export async function sealMessage(client: TaskClient, draft: Draft): Promise<Env
   requireValidBody(body);
   const { author, keyNumber, signer, ownKey } = await authorOf(client, topic);
   const readers = await Promise.all(
-    (equalBytes(from, to) || deviceKeys.length > 0 ? [from] : [from, to]).map(async (it) => {
-      if (ownKey !== undefined && equalBytes(it, author)) return ownKey;
-      const key = await requireMessageKey(client, it);
+    (equalBytes(from, to) || deviceKeys.length > 0 ? [from] : [from, to]).map(async (reader) => {
+      if (ownKey !== undefined && equalBytes(reader, author)) return ownKey;
+      const key = await requireMessageKey(client, reader);
       if (topic.kind === "address") return key.addressKey;
       return topic.kind === "order" ? key.orderKey : key.encryptionKey;
     }),

@@ -194,8 +194,8 @@ export async function unverifiedBodies(
   if (envelopes.length === 0) return [];
   const keys = await keysOf(client, await client.me(), "address");
   const bodies: MessageBody[] = [];
-  for (const it of envelopes) {
-    const plaintext = await decryptBox(it, keys);
+  for (const sealed of envelopes) {
+    const plaintext = await decryptBox(sealed, keys);
     const content = plaintext && decode(messageContent, plaintext);
     if (content !== undefined && !isRejection(content)) bodies.push(content.body);
   }
@@ -223,9 +223,9 @@ export async function openEnvelopes(
     return keys;
   };
 
-  for (const envelope of envelopes) {
-    const id = bytesToHex(messageId(client, envelope.header));
-    const message = opened.get(id) ?? (await verifier.open(envelope, await keysFor(envelope.header.topic)));
+  for (const sealed of envelopes) {
+    const id = bytesToHex(messageId(client, sealed.header));
+    const message = opened.get(id) ?? (await verifier.open(sealed, await keysFor(sealed.header.topic)));
     if (message === undefined) continue;
     opened.set(id, message);
     found.set(id, message);
@@ -251,11 +251,11 @@ export async function readHeaders(
   if (signed.size > OPENED_MAX) signed.clear();
   const verifier = new MessageVerifier(client);
   const found = new Map<string, MessageHeader>();
-  for (const it of await listEnvelopes(client, selection, false)) {
-    const id = bytesToHex(messageId(client, it.header));
-    if (!signed.has(id) && !(await verifier.isSigned(it))) continue;
+  for (const sealed of await listEnvelopes(client, selection, false)) {
+    const id = bytesToHex(messageId(client, sealed.header));
+    if (!signed.has(id) && !(await verifier.isSigned(sealed))) continue;
     signed.add(id);
-    found.set(id, it.header);
+    found.set(id, sealed.header);
   }
   return [...found.values()];
 }

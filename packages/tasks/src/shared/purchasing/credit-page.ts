@@ -191,7 +191,6 @@ export async function adjustmentSummary(
     ...(await creditSummary(client, shipment, credits)),
     ...(isStated ? await priceLines(client, shipment, charge, items) : []),
   ];
-
   if (order === undefined) return lines;
 
   const effect = reopens

@@ -58,10 +58,17 @@ export async function excessLines(
   if (excesses.length === 0) return [];
   const priced = await readableLines(client, order);
   const currency = await purchaseCurrency(client, order.currency);
-  return excesses.map((it) => {
-    const price = priced[it.line]?.price;
-    const amount = addedAmount(price, must(order.lines[it.line], "the line").received + it.open, it.excess);
+  return excesses.map((expected) => {
+    const price = priced[expected.line]?.price;
+    const amount = addedAmount(
+      price,
+      must(order.lines[expected.line], "the line").received + expected.open,
+      expected.excess,
+    );
     const cost = price ? `, for ${formatMoney(amount, currency)} ${WITH_VAT}` : "";
-    return { label: "Over-delivery", value: `${describeExpected(it, it.excess)} more than ordered${cost}` };
+    return {
+      label: "Over-delivery",
+      value: `${describeExpected(expected, expected.excess)} more than ordered${cost}`,
+    };
   });
 }
