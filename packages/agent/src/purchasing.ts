@@ -184,6 +184,7 @@ async function place(
   const price = { amount: source.price, per: source.per };
   const cost = lineAmount(price, need.quantity);
   await reserveCosts(ctx, order, { material: purchases.reduce((sum, it) => sum + costOf(it), cost) });
+
   const reference = await referenceOf(ctx, order, purchases.length);
   await createPurchase(client, {
     reference,
@@ -193,6 +194,7 @@ async function place(
     lines: [{ version: source.version, quantity: Quantity.of(need.quantity), price }],
     due: must(policy.purchasing, "the policy's purchasing").delivery,
   });
+
   const supplier = await participantName(client, source.supplier);
   ctx.log(
     "buy",

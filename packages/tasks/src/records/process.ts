@@ -146,6 +146,7 @@ export async function readOrderProcess(
   if (steps === undefined || steps.length === 0 || units.length === 0) {
     return steps?.map((step) => ({ step, status: "missing", serials: [] }));
   }
+
   const compare = processComparer(client, steps);
   const groups = new Map<string, OrderStepResult>();
   for (let at = 0; at < units.length; at += UNITS_AT_ONCE) {
@@ -161,6 +162,7 @@ export async function readOrderProcess(
       }
     }
   }
+
   return [...groups.values()].sort((a, b) => steps.indexOf(a.step) - steps.indexOf(b.step));
 }
 

@@ -149,11 +149,13 @@ async function markLines(client: TaskClient, used: readonly UsedGoods[]) {
   const textOf = (it: UsedGoods) => idToText<string>(it.kind, it.id);
   const warned = await provenWarned(client, used);
   const warnings = await readWarnings(client.api, used.map(textOf));
+
   const lines: { readonly text: string; readonly isResolved: boolean }[] = [];
   for (const goods of used) {
     const found = warningsOf(warnings, [textOf(goods)]);
     const isHidden = warned.has(textOf(goods)) && found.every((it) => it.kind === "failureResolved");
     if (found.length === 0 && !isHidden) continue;
+
     const name = await nameOf(client, goods);
     for (const warning of found) {
       lines.push({

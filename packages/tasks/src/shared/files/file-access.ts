@@ -148,22 +148,21 @@ async function findCase(client: TaskClient, { id, record }: FileRef): Promise<En
   const of = idToText("acct", me);
   const subject = record.attachedTo;
   if (subject === undefined) return undefined;
+
   const challenges = linkedRecords(client, fileRequests, of, (candidate) => {
     const isOpen = candidate.status === "CHALLENGED" && !candidate.isMachineOnly;
     return isOpen && equalBytes(candidate.file, id) && isSame(candidate.challenge?.arbiter, me);
   });
   for await (const { id: request } of challenges) return { kind: "challenge", request };
-  if (
-    subject.kind === "version" &&
-    isSame((await getIfReadable(client, contests, subject.id))?.arbiter, me)
-  ) {
-    return { kind: "contest", version: subject.id };
+
+  if (subject.kind === "version") {
+    const contest = await getIfReadable(client, contests, subject.id);
+    if (isSame(contest?.arbiter, me)) return { kind: "contest", version: subject.id };
   }
+
   const disputes = linkedRecords(client, orders, of, (candidate) => {
-    const isAbout = isSame(
-      subject.kind === "kit" ? candidate.terms.kit : candidate.terms.version,
-      subject.id,
-    );
+    const ordered = subject.kind === "kit" ? candidate.terms.kit : candidate.terms.version;
+    const isAbout = isSame(ordered, subject.id);
     return isAbout && candidate.status === "DISPUTED" && equalBytes(currentArbiter(candidate), me);
   });
   for await (const { id: order } of disputes) return { kind: "dispute", order };
