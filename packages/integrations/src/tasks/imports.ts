@@ -1,9 +1,10 @@
 /** The server's side of an import. A worker reads the file and the ledger, and the server only signs and stores. */
-import type { Outcome, RunEntries, RunOutbox } from "@touchmark/client";
-import type { TrustPoint } from "@touchmark/client/light";
+import type { Api, Outcome, RunEntries, RunOutbox } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import type { TrustPoint, TrustState } from "@touchmark/client/light";
 import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import type { AnyTask } from "@touchmark/tasks";
-import type { TaskClient } from "@touchmark/tasks/internal";
+import type { TaskClient, TaskClientOptions } from "@touchmark/tasks/internal";
 import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
 import type { ImportJobs } from "./import-pool-worker.ts";
 import type { PerformTask, TaskCall } from "./perform.ts";
@@ -17,10 +18,23 @@ export function isImport({ name }: AnyTask): boolean {
 }
 
 /** The request, and the parts of its client that can be sent to another process. */
-async function jobOf(client: TaskClient, { task, caller, body }: TaskCall) {
+export interface ImportJob
+  extends Pick<TaskCall, "caller" | "body">,
+    Pick<AsyncSigner, "algorithm" | "publicKey"> {
+  readonly task: string;
+  readonly options: Pick<
+    TaskClientOptions,
+    "for" | "dryRun" | "preview" | "capsCost" | "idempotencyKey" | "timeoutMs"
+  >;
+  readonly nodes: readonly Pick<Api, "url" | "timeoutMs">[];
+  readonly trusted: Omit<TrustPoint, "store" | "readCheckpoint">;
+  readonly trustState: TrustState | undefined;
+  readonly decryptionKey: ReturnType<NonNullable<AsyncSigner["decryptionKey"]>> | undefined;
+}
+
+async function jobOf(client: TaskClient, { task, caller, body }: TaskCall): Promise<ImportJob> {
   const { apis, for: company, dryRun, preview, capsCost, idempotencyKey, timeoutMs } = client.options;
-  const { store, readCheckpoint: _, ...plainFields } = client.options.trusted;
-  const trusted: Omit<TrustPoint, "store" | "readCheckpoint"> = plainFields;
+  const { store, readCheckpoint: _, ...trusted } = client.options.trusted;
   const signer = await client.signer();
   return {
     task: task.name,
@@ -36,8 +50,6 @@ async function jobOf(client: TaskClient, { task, caller, body }: TaskCall) {
     decryptionKey: signer.decryptionKey?.(),
   };
 }
-
-export type ImportJob = Awaited<ReturnType<typeof jobOf>>;
 
 /** Steps go through the client's store, so the journal's lease and the API key's spending limit apply to them. */
 function servicesOf(client: TaskClient, uploads: Uploads, caller: string) {
