@@ -34,7 +34,7 @@ test.each([
     [`${MODULES}/designs/domain.ts`]: "dependsOn: []",
     [`${MODULES}/trade/domain.ts`]: 'import "../designs/a.ts"; dependsOn: ["designs"]',
     [`${MODULES}/shop/domain.ts`]: 'import "../trade/a.ts"; dependsOn: ["trade"]',
-    [`packages/tasks/src/domains/${from}/a.ts`]: `import ${JSON.stringify(`../${to}/a.ts`)};`,
+    [`packages/tasks/src/domains/${from}/a.ts`]: 'import "../TO/a.ts";'.replace("TO", to),
   });
   expect(checkDomains(tree)).toHaveLength(count);
 });

@@ -7,11 +7,15 @@ import type { InboxItem } from "@touchmark/api";
 import { InputError, type RunStore, TransactionError } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { fileRequests } from "@touchmark/state";
-import type { TaskClient, TaskClientOptions } from "@touchmark/tasks/internal";
-import { acceptAnyTerms, participantName, storageName } from "@touchmark/tasks/internal";
+import {
+  acceptAnyTerms,
+  participantName,
+  storageName,
+  type TaskClient,
+  type TaskClientOptions,
+} from "@touchmark/tasks/internal";
 import { describeRekey, needsRekey, releaseFileKey, shareKeyAgain } from "@touchmark/tasks/internal/files";
-import type { InboxPoller } from "@touchmark/tasks/internal/overview";
-import { inboxPollerOf } from "@touchmark/tasks/internal/overview";
+import { type InboxPoller, inboxPollerOf } from "@touchmark/tasks/internal/overview";
 import { awardedOrder } from "@touchmark/tasks/internal/trade";
 import { ALERT_INTERVAL_MS, alertText, asksForDecision, isUrgentWork, settlesAsAgreed } from "./alerts.ts";
 import { considerRfq, followBid } from "./bidding.ts";

@@ -2,8 +2,7 @@
 import type { InboxItem } from "@touchmark/api";
 import { idFromText, isRejection, type Nanos } from "@touchmark/core";
 import { orders } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { formatDeadline } from "@touchmark/tasks/internal";
+import { formatDeadline, type TaskClient } from "@touchmark/tasks/internal";
 import { inboxText } from "@touchmark/tasks/internal/domains";
 import { endsSoon, riskOf } from "@touchmark/tasks/internal/overview";
 

@@ -3,8 +3,7 @@
 import type { RunStore } from "@touchmark/client";
 import { Amount, decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
 import { makerShare, type Op, type Order } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks/internal";
-import { getOrCreate, storageName, TaskClient } from "@touchmark/tasks/internal";
+import { type Found, getOrCreate, storageName, TaskClient } from "@touchmark/tasks/internal";
 import { compensationOf } from "@touchmark/tasks/internal/trade";
 import type { Commitments, Costs } from "./commitments.ts";
 import type { AgentPolicy } from "./policy.ts";

@@ -3,8 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { designVersions, licences, type Terms } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { hasPartConsent, versionFiles } from "@touchmark/tasks/internal";
+import { hasPartConsent, type TaskClient, versionFiles } from "@touchmark/tasks/internal";
 import {
   discardBytes,
   fetchFile,

@@ -13,8 +13,7 @@ import {
   readUnitProcess,
   withProvenState,
 } from "@touchmark/tasks/internal";
-import type { OrderProduction, SealedUnit } from "@touchmark/tasks/internal/trade";
-import { isInProduction } from "@touchmark/tasks/internal/trade";
+import { isInProduction, type OrderProduction, type SealedUnit } from "@touchmark/tasks/internal/trade";
 import type { Commitment } from "./commitments.ts";
 import { type AgentContext, type FoundOrder, reserveCosts } from "./context.ts";
 import { Waiting } from "./declined.ts";

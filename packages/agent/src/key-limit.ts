@@ -4,8 +4,7 @@ import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { type Amount, DAY } from "@touchmark/core";
 import { spentBy } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { staffMember } from "@touchmark/tasks/internal";
+import { staffMember, type TaskClient } from "@touchmark/tasks/internal";
 
 /** Undefined for a key that is not a staff member's. */
 export async function readKeyLimit(client: TaskClient, currency: string) {

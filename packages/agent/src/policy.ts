@@ -18,7 +18,6 @@ import {
   type Id,
 } from "@touchmark/core";
 import { assessors, designVersions, machines, unitOfVersion } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
 import {
   findPart,
   ownerOf,
@@ -27,6 +26,7 @@ import {
   resolveParticipant,
   resolveStandard,
   suggest,
+  type TaskClient,
 } from "@touchmark/tasks/internal";
 import { requireKeyLimit } from "./key-limit.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";

@@ -14,8 +14,7 @@ import {
   type Terms,
   type Version,
 } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks/internal";
-import { readBillLines, readProcess } from "@touchmark/tasks/internal";
+import { type Found, readBillLines, readProcess } from "@touchmark/tasks/internal";
 import {
   ESTIMATED_MG_PER_MM3,
   isPurchase,

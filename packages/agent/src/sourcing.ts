@@ -23,12 +23,12 @@ import {
   orders,
   units,
 } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
 import {
   findRelated,
   getIfReadable,
   participantName,
   processWarnings,
+  type TaskClient,
   withProvenState,
 } from "@touchmark/tasks/internal";
 import { createJob } from "@touchmark/tasks/internal/production";

@@ -10,8 +10,7 @@ import {
   lots,
   orders,
 } from "@touchmark/state";
-import type { Found, TaskClient } from "@touchmark/tasks/internal";
-import { withProvenState } from "@touchmark/tasks/internal";
+import { type Found, type TaskClient, withProvenState } from "@touchmark/tasks/internal";
 import { byExpiryThenAge, findOpenLots, isLotMarked } from "@touchmark/tasks/internal/production";
 import type { AgentContext } from "./context.ts";
 import type { AgentPolicy, MaterialSource } from "./policy.ts";

@@ -4,8 +4,7 @@ import { op } from "@touchmark/client";
 import { parseMeasurement, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Job, type LotQuantities, licences, lots, machines, openJobCounts } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks/internal";
-import { guardGoods } from "@touchmark/tasks/internal";
+import { type Found, guardGoods } from "@touchmark/tasks/internal";
 import {
   cancelJob,
   closeJob,

@@ -20,8 +20,7 @@ import {
   fixedBills,
   SUBSTITUTES_MAX,
 } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { field } from "@touchmark/tasks/internal";
+import { field, type TaskClient } from "@touchmark/tasks/internal";
 import { boundsOf } from "@touchmark/tasks/internal/parts";
 import type { Change } from "./planning/changes.ts";
 import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./planning/import-file.ts";

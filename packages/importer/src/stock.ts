@@ -3,8 +3,7 @@
 import { parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { utf8Length } from "@touchmark/core";
 import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { field, type Run, storageName } from "@touchmark/tasks/internal";
+import { field, type Run, storageName, type TaskClient } from "@touchmark/tasks/internal";
 import { PartnerList } from "@touchmark/tasks/internal/files";
 import { FORMAT, IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./planning/import-file.ts";
 import { nameIn, OwnParts } from "./planning/lookup.ts";

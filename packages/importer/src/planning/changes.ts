@@ -3,8 +3,13 @@
 import { budgetWaitText, ClientError, op, TransactionError } from "@touchmark/client";
 import { encode, must, SECOND } from "@touchmark/core";
 import { IMPORT_ROWS_MAX, type Op, PARTS_PER_OPERATION_MAX, QUOTA_PERIOD, registry } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { OPERATION_BYTES_MAX, type Run, STEP_OPS_MAX, storageName } from "@touchmark/tasks/internal";
+import {
+  OPERATION_BYTES_MAX,
+  type Run,
+  STEP_OPS_MAX,
+  storageName,
+  type TaskClient,
+} from "@touchmark/tasks/internal";
 import type { Row } from "../reading/row.ts";
 import type { PreviewRow } from "./quantities.ts";
 

@@ -3,15 +3,20 @@
 import { InputError } from "@touchmark/client";
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import type { AnyTask, Fields, Steps, Task, TaskClient, Values } from "@touchmark/tasks/internal";
 import {
+  type AnyTask,
   counted,
+  type Fields,
   field,
   IMPORT_COLUMN,
   jsonDigest,
   NAMED_VALUE,
   type Run,
+  type Steps,
+  type Task,
+  type TaskClient,
   task,
+  type Values,
   YAML_BYTES_MAX,
 } from "@touchmark/tasks/internal";
 import type { PartnerList } from "@touchmark/tasks/internal/files";

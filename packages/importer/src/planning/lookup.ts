@@ -1,8 +1,7 @@
 /** Finds the records that a file names, with one request for many rows. */
 import { bytesToKey, ID_BYTES, type Id, must, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { designVersions, type Keyspace, type Part, partNumbers } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { findPart, isPartNumber, resolveParticipant } from "@touchmark/tasks/internal";
+import { findPart, isPartNumber, resolveParticipant, type TaskClient } from "@touchmark/tasks/internal";
 import { PARTNER_NAME_BYTES_MAX, type Partner, type PartnerList } from "@touchmark/tasks/internal/files";
 import { checkEach, groupsOf, type Row } from "../reading/row.ts";
 import {

@@ -14,8 +14,7 @@ import {
   storageLimitOf,
   usageOf,
 } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { suggest, withProvenState } from "@touchmark/tasks/internal";
+import { suggest, type TaskClient, withProvenState } from "@touchmark/tasks/internal";
 import { type Change, sizeOf } from "./changes.ts";
 
 /** L-55: a transaction's fixed charge with four validators, and the factor for events and state. */

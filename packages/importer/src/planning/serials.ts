@@ -2,8 +2,7 @@
 import { parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { DIGEST_BYTES, must, Quantity, toDigest } from "@touchmark/core";
 import { PIECES_MAX, patternOf, pieceSeeds } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { batchesOf, storageName } from "@touchmark/tasks/internal";
+import { batchesOf, storageName, type TaskClient } from "@touchmark/tasks/internal";
 import {
   checkSerials,
   findUsedSerial,

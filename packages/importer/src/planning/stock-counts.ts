@@ -12,8 +12,7 @@ import {
   partMappings,
   stockSurpluses,
 } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks/internal";
-import { collectPages, getIfReadable } from "@touchmark/tasks/internal";
+import { collectPages, getIfReadable, type TaskClient } from "@touchmark/tasks/internal";
 import { countedNumberOf, foundNumberOf } from "@touchmark/tasks/internal/production";
 import type { Question } from "../reading/questions.ts";
 import { checkEach, type Group, groupsOf, type Row } from "../reading/row.ts";

@@ -19,8 +19,7 @@ import { participantName } from "../records/names.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
-import type { Summary } from "../runtime/summary.ts";
-import { formatDeadline } from "../runtime/summary.ts";
+import { formatDeadline, type Summary } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task-runner.ts";
 import {
   type Badge,

@@ -22,8 +22,7 @@ import {
 import { designVersions, LOGGER_DECIMALS, unitPrice } from "@touchmark/state";
 import { fieldLabel } from "../records/field-labels.ts";
 import { operationName } from "../records/record-names.ts";
-import type { SummaryLine } from "../runtime/summary.ts";
-import { formatDate, formatDeadline } from "../runtime/summary.ts";
+import { formatDate, formatDeadline, type SummaryLine } from "../runtime/summary.ts";
 import { describePrice, purchaseCurrency, WITH_VAT } from "../shared/purchasing/prices.ts";
 import { currencyOf, goodsOf, nearestRecord, required, type Scope, scopeOf, unitOf } from "./scope.ts";
 import { quoted, type Subjects, unlessUnreadable, withBatch } from "./subjects.ts";

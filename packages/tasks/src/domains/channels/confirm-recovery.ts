@@ -10,8 +10,7 @@ import { field } from "../../fields/field.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { storageName } from "../../runtime/run.ts";
 import { AnchoredSet } from "./anchored-set.ts";
-import type { ChannelClients } from "./channel-field.ts";
-import { channelClientOf, channelField, clientsOf } from "./channel-field.ts";
+import { type ChannelClients, channelClientOf, channelField, clientsOf } from "./channel-field.ts";
 import { NodeChain } from "./node-chain.ts";
 import { proveHead } from "./relay-chain.ts";
 

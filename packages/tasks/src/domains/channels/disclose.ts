@@ -38,8 +38,13 @@ import type { Run } from "../../runtime/run.ts";
 import type { Summary } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { storeFile } from "../../shared/files/store-file.ts";
-import type { ChannelClients } from "./channel-field.ts";
-import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
+import {
+  type ChannelClients,
+  channelClientOf,
+  channelField,
+  mainChainOf,
+  memberField,
+} from "./channel-field.ts";
 import { ownChannelId, verifiedClientsOf } from "./transfers.ts";
 
 export interface PublishedDisclosure {

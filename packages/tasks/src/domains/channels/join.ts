@@ -1,7 +1,6 @@
 /** N-464: checks a channel's genesis against the proven main chain, and joins the channel there. */
 
-import type { ChannelGenesis } from "@touchmark/client";
-import { InputError, op } from "@touchmark/client";
+import { type ChannelGenesis, InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { LightClient } from "@touchmark/client/light";
 import { formatParameter, shortId } from "@touchmark/client/text";

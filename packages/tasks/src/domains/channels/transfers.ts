@@ -21,8 +21,13 @@ import type { Run } from "../../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../../runtime/summary.ts";
 import { suggest, type TaskReport } from "../../runtime/task-runner.ts";
 import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
-import type { ChannelClients } from "./channel-field.ts";
-import { channelClientOf, channelField, clientsOf, mainChainOf } from "./channel-field.ts";
+import {
+  type ChannelClients,
+  channelClientOf,
+  channelField,
+  clientsOf,
+  mainChainOf,
+} from "./channel-field.ts";
 import { requireChannelStatus } from "./closing.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";
 import { type ChainName, otherChain, transferNoun } from "./relay-chain.ts";

@@ -10,8 +10,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { viewerOf } from "../../runtime/input.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import type { Run } from "../../runtime/run.ts";
-import type { Summary } from "../../runtime/summary.ts";
-import { counted } from "../../runtime/summary.ts";
+import { counted, type Summary } from "../../runtime/summary.ts";
 
 const LISTED_LOTS_MAX = 10_000;
 

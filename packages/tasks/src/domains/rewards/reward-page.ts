@@ -14,8 +14,7 @@ import { quotedTitle } from "../../records/design-lookup.ts";
 import { type Found, participantName } from "../../records/names.ts";
 import { findRelated } from "../../records/related.ts";
 import type { TaskClient } from "../../runtime/client.ts";
-import type { SummaryLine } from "../../runtime/summary.ts";
-import { moneyLine } from "../../runtime/summary.ts";
+import { moneyLine, type SummaryLine } from "../../runtime/summary.ts";
 
 export const REWARD_ACTIVITY_NAMES: Readonly<Record<RewardActivity, string>> = {
   production: "Local production",

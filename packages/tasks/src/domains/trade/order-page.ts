@@ -26,8 +26,7 @@ import { type Found, participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
-import type { Summary } from "../../runtime/summary.ts";
-import { counted, formatDeadline } from "../../runtime/summary.ts";
+import { counted, formatDeadline, type Summary } from "../../runtime/summary.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "../../shared/trade/outcome-text.ts";
 import {
   actualPayouts,

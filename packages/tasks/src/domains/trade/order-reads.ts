@@ -18,8 +18,7 @@ import {
 } from "../../records/process.ts";
 import { goodsOfOrder, warningLines } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
-import type { Summary } from "../../runtime/summary.ts";
-import { formatDeadline, moneyLine } from "../../runtime/summary.ts";
+import { formatDeadline, moneyLine, type Summary } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { suggestCertifier } from "../../shared/chips/replacement-seals.ts";
 import { describeDueDate, paidOutLines, payoutLines } from "../../shared/trade/payment-text.ts";

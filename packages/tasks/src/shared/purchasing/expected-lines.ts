@@ -1,8 +1,7 @@
 /** The goods that a purchase order still expects. */
 
 import { formatMeasurement, formatMoney } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
-import { must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { addedAmount, designVersions, type PurchaseOrder, unitOfVersion } from "@touchmark/state";
 import { versionTitle } from "../../records/design-metadata.ts";
 import type { TaskClient } from "../../runtime/client.ts";

@@ -18,8 +18,7 @@ import { ownerOf } from "../../records/design-lookup.ts";
 import { versionTitle } from "../../records/design-metadata.ts";
 import { participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
-import type { SummaryLine } from "../../runtime/summary.ts";
-import { formatDeadline } from "../../runtime/summary.ts";
+import { formatDeadline, type SummaryLine } from "../../runtime/summary.ts";
 import { describePrice, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
 
 /** Undefined if the price includes VAT. */

@@ -13,8 +13,7 @@ import {
 import { warningLines } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
-import type { Summary } from "../../runtime/summary.ts";
-import { moneyLine } from "../../runtime/summary.ts";
+import { moneyLine, type Summary } from "../../runtime/summary.ts";
 import { describeDueDate, paidOutLines, plannedLines } from "./payment-text.ts";
 import { cancellationPayouts, settlementPayouts } from "./payouts.ts";
 

@@ -7,8 +7,7 @@ import { creditRecords, finalDeadline, type LateInterest, NO_DEFAULTS, type Term
 import { participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
-import type { SummaryLine } from "../../runtime/summary.ts";
-import { counted, formatDeadline, moneyLine } from "../../runtime/summary.ts";
+import { counted, formatDeadline, moneyLine, type SummaryLine } from "../../runtime/summary.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
 export function payoutLines(
