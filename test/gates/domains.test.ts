@@ -27,14 +27,14 @@ test.each([
   ["designs", "trade", 1],
   ["designs", "shop", 1],
   ["identity", "files", 1],
-])("in tasks, an import from %s to %s has %i findings", (from, to, count) => {
+])("in tasks, an import from %s to %s has %i findings", (importer, imported, count) => {
   const tree = treeOf({
     "packages/engine/src/modules/identity/domain.ts": "dependsOn: []",
     [`${MODULES}/files/domain.ts`]: "dependsOn: []",
     [`${MODULES}/designs/domain.ts`]: "dependsOn: []",
     [`${MODULES}/trade/domain.ts`]: 'import "../designs/a.ts"; dependsOn: ["designs"]',
     [`${MODULES}/shop/domain.ts`]: 'import "../trade/a.ts"; dependsOn: ["trade"]',
-    [`packages/tasks/src/domains/${from}/a.ts`]: 'import "../TO/a.ts";'.replace("TO", to),
+    [`packages/tasks/src/domains/${importer}/a.ts`]: `import "../${imported}/a.ts";`,
   });
   expect(checkDomains(tree)).toHaveLength(count);
 });
