@@ -59,14 +59,11 @@ function build({ name, directory }: Application): string {
   if (spawnSync("go", ["version"]).status !== 0)
     throw new Error(`Go is needed to build ${name}. Install it from https://go.dev/dl and add it to PATH.`);
   if (process.platform !== "linux") throw new Error("This benchmark reads /proc. Run it on Linux.");
-  console.error(`Building ${name}. The first build downloads Go and its modules, and takes several minutes.`);
+  console.error(`Building ${name}. The first build downloads Go modules, and takes several minutes.`);
   const program = join(PROGRAMS, directory);
-  // Some installations of Go default to GOTOOLCHAIN=local, which ignores the toolchain in go.mod.
-  const env = { GOTOOLCHAIN: "auto", ...process.env };
   // CometBFT supports PebbleDB only with this tag.
   execFileSync("go", ["build", "-buildvcs=false", "-tags=pebbledb", "-o", program, `./${directory}`], {
     cwd: SOURCES,
-    env,
   });
   return program;
 }

@@ -30,7 +30,8 @@ export function buildSyncRecorder(): string {
   const library = join(cache, "record-syncs.so");
   const temporary = `${library}.${process.pid}`;
   mkdirSync(cache, { recursive: true });
-  execFileSync("cc", ["-shared", "-fPIC", "-o", temporary, join(import.meta.dirname, "record-syncs.c")]);
+  const source = join(import.meta.dirname, "record-syncs.c");
+  execFileSync("cc", ["-std=c23", "-shared", "-fPIC", "-o", temporary, source]);
   // Another run may be using the library.
   renameSync(temporary, library);
   return library;

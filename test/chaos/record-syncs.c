@@ -20,18 +20,18 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define WHOLE_FILE -1
+constexpr off_t WHOLE_FILE = -1;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static _Atomic int syncs_until_cut;
 
 static void start_countdown_if_due(const void *printed, size_t length) {
   const char *path = getenv("POWER_CUT");
-  FILE *file = path == NULL || syncs_until_cut > 0 ? NULL : fopen(path, "re");
-  if (file == NULL) return;
+  FILE *file = path == nullptr || syncs_until_cut > 0 ? nullptr : fopen(path, "re");
+  if (file == nullptr) return;
   int count;
   char text[100] = "";
-  if (fscanf(file, "%d:%99[^\n]", &count, text) >= 1 && memmem(printed, length, text, strlen(text)) != NULL)
+  if (fscanf(file, "%d:%99[^\n]", &count, text) >= 1 && memmem(printed, length, text, strlen(text)) != nullptr)
     syncs_until_cut = count;
   fclose(file);
 }
@@ -40,10 +40,10 @@ static void record_directory(const char *source, const char *record) {
   char temporary[PATH_MAX + sizeof ".new"];
   sprintf(temporary, "%s.new", record);
   FILE *out = fopen(temporary, "we");
-  if (out == NULL) return;
+  if (out == nullptr) return;
   DIR *directory = opendir(source);
   struct stat it;
-  for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+  for (struct dirent *entry; (entry = readdir(directory)) != nullptr;) {
     const char *name = entry->d_name;
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0) continue;
     if (fstatat(dirfd(directory), name, &it, AT_SYMLINK_NOFOLLOW) == 0)

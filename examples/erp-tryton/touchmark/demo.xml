@@ -13,8 +13,12 @@
       <field name="party" ref="party"/>
       <field name="currency" ref="euro"/>
     </record>
-    <record model="res.user-company.company" id="admin_company">
-      <field name="user" ref="res.user_admin"/>
+    <!-- trytond-admin sets this user's password, and makes it an administrator. -->
+    <record model="res.user" id="admin">
+      <field name="login">admin</field>
+      <field name="name">Administrator</field>
+      <!-- `ref` returns "MODEL,ID". -->
+      <field name="companies" eval="[('add', [int(ref('company').split(',')[1])])]"/>
       <field name="company" ref="company"/>
     </record>
 
@@ -41,16 +45,10 @@
     </record>
     <record model="production.bom" id="knob_bom">
       <field name="name">Knob</field>
-      <!-- `ref` returns "MODEL,ID". -->
       <field name="inputs" eval="[('create', [{'quantity': 20,
         'product': int(ref('pellets').split(',')[1]), 'unit': int(ref('product.uom_gram').split(',')[1])}])]"/>
       <field name="outputs" eval="[('create', [{'quantity': 1,
         'product': int(ref('knob').split(',')[1]), 'unit': int(ref('product.uom_unit').split(',')[1])}])]"/>
-    </record>
-  </data>
-  <data>
-    <record model="res.user" id="res.user_admin">
-      <field name="company" ref="company"/>
     </record>
   </data>
 </tryton>

@@ -21,23 +21,14 @@
     </record>
     <menuitem id="message_menu" action="message_action"/>
 
-    <!-- A user who could write a message could send any task with the connector's API key. -->
+    <!-- Only administrators have access, because writing a message sends any task with the connector's API key. -->
     <record model="ir.model.access" id="message_access">
       <field name="model">touchmark.message</field>
-    </record>
-    <record model="ir.model.access" id="message_access_admin">
-      <field name="model">touchmark.message</field>
-      <field name="group" ref="res.group_admin"/>
-      <field name="perm_read" eval="True"/>
     </record>
     <record model="ir.model.button" id="retry_button">
       <field name="model">touchmark.message</field>
       <field name="name">retry</field>
       <field name="string">Retry</field>
-    </record>
-    <record model="ir.model.button-res.group" id="retry_button_admin">
-      <field name="button" ref="retry_button"/>
-      <field name="group" ref="res.group_admin"/>
     </record>
 
     <record model="ir.ui.view" id="party_form">

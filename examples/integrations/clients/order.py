@@ -1,6 +1,6 @@
 """Mia orders 500 bolts from Max, and receives them. See docs/guide/integrations/quick-start.md."""
 import os
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from touchmark import AuthenticatedClient, models as tm
 from touchmark.api.parts import part_create, part_share
@@ -11,31 +11,27 @@ from touchmark.api.production import (
 from touchmark.api.purchasing import get_purchase, purchase_confirm, purchase_create, shipment_despatch, shipment_receive
 from touchmark.types import Unset
 
-T = TypeVar("T")
-Body = TypeVar("Body", contravariant=True)
-Result = TypeVar("Result", covariant=True)
 
-
-class Request(Protocol[Result]):
+class Request[Result](Protocol):
     status: tm.RequestStatus
 
     @property
     def result(self) -> Result | Unset: ...
 
 
-class Task(Protocol[Body, Result]):
+class Task[Body, Result](Protocol):
     def __call__(
         self, *, client: AuthenticatedClient, body: Body, idempotency_key: str
     ) -> Request[Result] | tm.Problem | None: ...
 
 
-def checked(response: T | tm.Problem | None) -> T:
+def checked[T](response: T | tm.Problem | None) -> T:
     if response is None or isinstance(response, tm.Problem):
         raise RuntimeError(response)
     return response
 
 
-def run(client: AuthenticatedClient, task: Task[Body, Result], key: str, body: Body) -> Result:
+def run[Body, Result](client: AuthenticatedClient, task: Task[Body, Result], key: str, body: Body) -> Result:
     """Repeats the request until it has finished."""
     while True:
         request: Request[Result] = checked(task(client=client, body=body, idempotency_key=key))

@@ -31,8 +31,7 @@ test("a Python program that follows the wire format makes a payment", async () =
   const { trusted, devnet: settings } = devnet.actors;
   const program = join(import.meta.dirname, "support/pay.py");
   const args = [program, devnet.url, trusted.chainId, `${settings.accounts["ben"]}`, "125"];
-  // Debian installs `cryptography` and `msgpack` for this interpreter.
-  const payment = promisify(execFile)(process.env["PYTHON"] ?? "/usr/bin/python3", args);
+  const payment = promisify(execFile)(process.env["TEST_PYTHON"] ?? "python3", args);
   payment.child.stdin?.end((await devnet.attempt("key export ada --secret")).out);
   expect(await devnet.run(`chain tx get ${(await payment).stdout}`)).toMatch(/^status +ok$.*^Verified/ms);
 });

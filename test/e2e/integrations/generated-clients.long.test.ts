@@ -1,4 +1,4 @@
-/** Needs Java, Maven, and Python with `venv`. */
+/** Needs Python 3.15, Java 25 and Maven 3.10. */
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

@@ -27,7 +27,7 @@ export async function checkLabels(story: Story, pallets: readonly string[]): Pro
     await print("pallets.pdf", "DN-1"),
   ];
   const script = join(import.meta.dirname, "read-labels.py");
-  const { stdout } = await promisify(execFile)(process.env["BARCODE_PYTHON"] ?? "python3", [
+  const { stdout } = await promisify(execFile)(process.env["TEST_PYTHON"] ?? "python3", [
     script,
     ...files,
   ]);

@@ -15,7 +15,7 @@ export const CONFIRMATION_FILE = "touchmark-bed-is-clear.gcode";
 function install(): void {
   if (existsSync(BINARY)) return;
   execFileSync(process.env["PYTHON"] ?? "python3", ["-m", "venv", ENVIRONMENT]);
-  execFileSync(join(ENVIRONMENT, "bin/pip"), ["install", "--quiet", "OctoPrint==1.11.*"]);
+  execFileSync(join(ENVIRONMENT, "bin/pip"), ["install", "--quiet", "OctoPrint==2.0.*"]);
 }
 
 export class OctoPrint {
