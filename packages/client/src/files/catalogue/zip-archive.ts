@@ -18,6 +18,7 @@ const CHUNK_BYTES = 2 ** 16;
 function readerOf(source: FileSource): Reader<FileSource> {
   return {
     size: source.size,
+    init: () => undefined,
     get readable() {
       return source.stream(0);
     },
@@ -82,10 +83,11 @@ export class ZipArchive {
     } catch (cause) {
       throw asDefect(cause, "the file is truncated or is not a ZIP archive");
     }
-    if (expanded > limit)
+    if (expanded > limit) {
       throw new ModelDefect(
         `the archive looks like a zip bomb: its ${source.size} bytes expand to ${expanded}, and the limit is ${limit}`,
       );
+    }
     return new ZipArchive(entries);
   }
 
