@@ -356,21 +356,28 @@ test("confirming a sale succeeds if a change has confirmed its order before the 
   expect(await failures()).toEqual([]);
 });
 
-test("the connector confirms no price that the sale does not show, and agrees to no change", async () => {
+test("the connector confirms no price that the sale does not show", async () => {
   await devnet.run('purchase create PO9 --from mia --line "mia/KNOB=2 at 3" --as max');
   const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO9" }));
   const line = await tryton.idOf("sale.line", { sale });
-  const order = async () => (await mia.get("/v1/records/purchases/PO9")).body.record;
   await tryton.call("sale.line.write", [line], { unit_price: 4 });
   await tryton.press("sale.sale", sale, "quote", "confirm");
   expect(await failures()).toMatchObject([{ error: expect.stringContaining("prices of order PO9") }]);
-  expect(await order()).toMatchObject({ status: "PLACED" });
+  expect((await mia.get("/v1/records/purchases/PO9")).body.record).toMatchObject({ status: "PLACED" });
 
-  await devnet.run("purchase change PO9 --line mia/KNOB=5 --as max");
-  await tryton.call("sale.line.write", [line], { unit_price: 3 });
+  await devnet.run("purchase confirm PO9 --as mia");
   await tryton.press(MESSAGE, await tryton.idOf(MESSAGE, { state: "failed" }), "retry");
   expect(await failures()).toEqual([]);
-  expect(await order()).toMatchObject({ status: "CONFIRMED", lines: [{ quantity: "2" }] });
+});
+
+test("the connector confirms an order as it was placed, and agrees to no change", async () => {
+  await devnet.run('purchase create PO11 --from mia --line "mia/KNOB=2 at 3" --as max');
+  const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO11" }));
+  await devnet.run("purchase change PO11 --line mia/KNOB=5 --as max");
+  await tryton.press("sale.sale", sale, "quote", "confirm");
+  expect(await failures()).toEqual([]);
+  const { record } = (await mia.get("/v1/records/purchases/PO11")).body;
+  expect(record).toMatchObject({ status: "CONFIRMED", lines: [{ quantity: "2" }] });
 });
 
 test("a batch pays royalties only after a person has entered the digest of their terms", async () => {
