@@ -6,10 +6,8 @@ import { must } from "@touchmark/core";
 import type { OrderRules } from "../protocol/rules.ts";
 import type { Point } from "./point.ts";
 import { LANE_IDS_MAX, type SightingPool } from "./sighting-pool.ts";
-import type { SightedBatch } from "./step.ts";
-import type { Departure, LaneStep, Step } from "./step.ts";
-import type { TransactionRecord } from "./transaction-table.ts";
-import { type Entries, type Entry, NONE } from "./transaction-table.ts";
+import type { Departure, LaneStep, SightedBatch, Step } from "./step.ts";
+import { type Entries, type Entry, NONE, type TransactionRecord } from "./transaction-table.ts";
 
 /** The state of one `enter` call. */
 interface Pass {

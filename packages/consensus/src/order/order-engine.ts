@@ -34,10 +34,8 @@ import {
 import { Ranking } from "./ranking.ts";
 import { Remembered } from "./remembered.ts";
 import { type OrderLane, SightingPool } from "./sighting-pool.ts";
-import type { SightedBatch } from "./step.ts";
-import { Step } from "./step.ts";
-import type { TransactionTable } from "./transaction-table.ts";
-import { Entries, type Entry, NONE } from "./transaction-table.ts";
+import { type SightedBatch, Step } from "./step.ts";
+import { Entries, type Entry, NONE, type TransactionTable } from "./transaction-table.ts";
 
 export interface OrderOptions {
   readonly limits: ExtenderLimits;

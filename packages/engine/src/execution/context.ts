@@ -36,13 +36,13 @@ import { unpermittedEffects } from "./limits/goods-effects.ts";
 import type { GoodsReport } from "./limits/goods-reports.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
-import type { HookHandler } from "./module.ts";
 import {
   type Chain,
   type Context,
   chainDigestOfParts,
   type Domain,
   type EventDefinition,
+  type HookHandler,
   type Operation,
   type SaltSource,
   type TimerDefinition,

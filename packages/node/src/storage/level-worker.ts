@@ -7,8 +7,7 @@ import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
 import { needsDriveFlush } from "./disk.ts";
-import type { Database } from "./level-handle.ts";
-import { attachLevel } from "./level-handle.ts";
+import { attachLevel, type Database } from "./level-handle.ts";
 import {
   type LevelReply,
   type LevelRequest,

@@ -5,12 +5,12 @@ import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type Participant, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { accountText, idText, indexedEntities, versionText } from "./ids.ts";
-import type { RecordRows } from "./row-rule.ts";
 import {
   type Details,
   type NewRow,
   type Party,
   partiesByRole,
+  type RecordRows,
   type Reference,
   type Specifics,
 } from "./row-rule.ts";

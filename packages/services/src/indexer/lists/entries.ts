@@ -8,8 +8,7 @@ import type { CompactRow, Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, indexedEntities, versionText } from "../ids.ts";
 import { searchText } from "../matching.ts";
-import type { RecordRows } from "../row-rule.ts";
-import { partiesByRole, type Reference } from "../row-rule.ts";
+import { partiesByRole, type RecordRows, type Reference } from "../row-rule.ts";
 import { nameKey } from "../terms.ts";
 
 /** A cursor holds the name, so lists are sorted by this much of it. */
