@@ -10,19 +10,11 @@ import {
   type NewRow,
   type Party,
   partiesByRole,
+  type RecordRows,
   type Reference,
   type Specifics,
 } from "./row-rule.ts";
 import { TABLES } from "./schema.ts";
-
-export interface RecordRows extends Required<Pick<Specifics, "related" | "listing">> {
-  readonly details: Details;
-  readonly record: unknown;
-  readonly parties: readonly Party[];
-  readonly status: string | undefined;
-  readonly name: string | undefined;
-  readonly version: string | undefined;
-}
 
 const ROW_RULES = Map.groupBy(
   DOMAINS.flatMap((it) => it.rows ?? []),
