@@ -27,10 +27,7 @@ export async function checkLabels(story: Story, pallets: readonly string[]): Pro
     await print("pallets.pdf", "DN-1"),
   ];
   const script = join(import.meta.dirname, "read-labels.py");
-  const { stdout } = await promisify(execFile)(process.env["TEST_PYTHON"] ?? "python3", [
-    script,
-    ...files,
-  ]);
+  const { stdout } = await promisify(execFile)(process.env["TEST_PYTHON"] ?? "python3", [script, ...files]);
   const [qr, [matrix], logistic] = JSON.parse(stdout);
   const batch = { "01": GTIN, "10": "B200" };
   expect(qr).toMatchObject(["0999", "1000", "1001", "1002"].map((it) => ({ ...batch, "21": `PIN-${it}` })));
