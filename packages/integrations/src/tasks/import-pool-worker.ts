@@ -11,7 +11,7 @@ import { TaskClient } from "@touchmark/tasks/internal";
 import { sharedSpool } from "../journal/shared-spool.ts";
 import { tooComplex } from "../workers/protocol.ts";
 import { type CallServer, serveJobs, serverOfJob } from "../workers/serve-jobs.ts";
-import type { ImportJob, ImportServices } from "./imports.ts";
+import type { ImportJob, ImportServices } from "./import-job.ts";
 import { perform } from "./perform.ts";
 
 /** A larger table would use up the worker's memory or CPU time, so it is refused at once. */
