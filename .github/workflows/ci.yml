@@ -44,10 +44,10 @@ jobs:
       - name: Install Python and GCC, because Debian's are too old
         if: startsWith(matrix.part, 'integration') || startsWith(matrix.part, 'web')
         run: |
-          micromamba create -q -y -p /opt/languages -c conda-forge python=3.15 pip gcc=16
-          ln -s /opt/languages/bin/python3 /usr/local/bin/python3
+          micromamba create -q -y -p /usr/local/languages -c conda-forge python=3.15 pip gcc=16
+          ln -s /usr/local/languages/bin/python3 /usr/local/bin/python3
           # The tests load compiled code into Debian's programs, so it must use Debian's C library.
-          printf '#!/bin/sh\nexec /opt/languages/bin/gcc --sysroot=/ "$@"\n' > /usr/local/bin/cc
+          printf '#!/bin/sh\nexec /usr/local/languages/bin/gcc --sysroot=/ "$@"\n' > /usr/local/bin/cc
           chmod +x /usr/local/bin/cc
       - name: Trust the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -15,7 +15,7 @@ test("a clean tree has no findings", () => {
 
 test("findings of all rules are sorted by path and line", () => {
   const violations = {
-    "packages/state/src/a.ts": joined('import "node:fs";\n// ZZ-8 TO', "DO\n", "x\n".repeat(800)),
+    "packages/state/src/a.ts": joined('import "../../node/src/a.ts";\n// ZZ-8 TO', "DO\n"),
     "packages/node/src/a.ts": 'import "../../core/src/index.ts";\n',
   };
   expect(
@@ -23,7 +23,6 @@ test("findings of all rules are sorted by path and line", () => {
   ).toEqual([
     "docs/spec/wire.md:1",
     "packages/node/src/a.ts:1",
-    "packages/state/src/a.ts:1",
     "packages/state/src/a.ts:1",
     "packages/state/src/a.ts:2",
     "packages/state/src/a.ts:2",

@@ -97,7 +97,9 @@ describe.each([
       "RESPONSE_TOO_LARGE",
       (it) => {
         it.writeHead(200, JSON_HEAD);
-        const more = () => void (it.destroyed || it.write("1".repeat(1_048_576), more));
+        const more = (error?: Error | null) => {
+          if (!error && !it.destroyed) it.write("1".repeat(1_048_576), more);
+        };
         more();
       },
     ],

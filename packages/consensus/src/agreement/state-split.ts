@@ -33,7 +33,8 @@ function differingFields(a: FinalBody, b: FinalBody): readonly string[] {
 
 /** P-3: the halt message for a state divergence. */
 export function splitDiagnosis(ours: FinalBody, theirs: FinalBody): string {
-  const [our, their] = [ours.stateRoot, theirs.stateRoot].map(bytesToHex);
+  const our = bytesToHex(ours.stateRoot);
+  const their = bytesToHex(theirs.stateRoot);
   const fields = differingFields(ours, theirs).join(", ");
   return `State divergence after height ${ours.height} in ${fields}: our root ${our}, theirs ${their}`;
 }

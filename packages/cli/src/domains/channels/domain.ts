@@ -6,5 +6,5 @@ export const channelsDomain: Domain = {
   topLevel: [{ name: "channel", position: 310, summary: "Private channels" }],
   nouns: ["channel", "channel disclosure"],
   groups: { "channel module": "Inspect and install the custom modules of a channel" },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

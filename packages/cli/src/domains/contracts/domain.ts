@@ -5,5 +5,5 @@ export const contractsDomain: Domain = {
   isOptional: true,
   topics: { trade: ["contracts"] },
   nouns: ["trade contract"],
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

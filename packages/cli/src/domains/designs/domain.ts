@@ -7,5 +7,5 @@ export const designsDomain: Domain = {
   groups: {
     "design sale": "Sell a design with all its versions",
   },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

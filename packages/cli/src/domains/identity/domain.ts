@@ -18,5 +18,5 @@ export const identityDomain: Domain = {
     "participant auditor": "Let an auditor read your records for a limited time",
     "participant staff": "Let people work for your company, with roles and limits",
   },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

@@ -4,5 +4,5 @@ export const invoicesDomain: Domain = {
   name: "invoices",
   topLevel: [{ name: "finance", position: 150, summary: "Invoices" }],
   nouns: ["finance invoice", "finance receivable"],
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

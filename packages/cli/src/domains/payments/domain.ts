@@ -5,5 +5,5 @@ export const paymentsDomain: Domain = {
   topLevel: [{ name: "pay", position: 145, summary: "Balances, payments, holds and currencies" }],
   nouns: ["pay", "pay currency"],
   groups: { "pay hold": "Set money aside, and release it later" },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

@@ -16,5 +16,5 @@ export const productionDomain: Domain = {
     "production deviation": "Approve and show deviations from a bill",
     "production serial": "Find items by their serial numbers",
   },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

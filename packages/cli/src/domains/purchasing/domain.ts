@@ -7,5 +7,5 @@ export const purchasingDomain: Domain = {
     { name: "shipment", position: 135, summary: "Despatch and receive lots and units" },
   ],
   nouns: ["purchase", "purchase credit", "purchase partner", "shipment", "shipment delivery"],
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

@@ -4,5 +4,5 @@ export const serviceDomain: Domain = {
   name: "service",
   topLevel: [{ name: "service", position: 230, summary: "Maintenance, meters, warranties and recalls" }],
   nouns: ["service", "service meter", "service warranty"],
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

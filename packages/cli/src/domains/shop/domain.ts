@@ -7,5 +7,5 @@ export const shopDomain: Domain = {
   commands: ["order receipt", "order packing-slip"],
   nouns: ["order review"],
   groups: { "trade card": "Publish your prices as a maker, or withdraw them" },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

@@ -7,5 +7,5 @@ export const tradeDomain: Domain = {
     { name: "trade", position: 140, summary: "Offers, quotes and bids" },
   ],
   nouns: ["order", "trade bid", "trade offer", "trade rfq"],
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };

@@ -8,5 +8,5 @@ export const unitsDomain: Domain = {
     "unit chip": "Manage software chips, which `touchmark unit seal` uses as seals",
     "unit ntag": "Use NTAG 424 DNA tags, which phones can read, as seals",
   },
-  load: () => import("./index.ts"),
+  load: () => import("./local-commands.ts"),
 };
