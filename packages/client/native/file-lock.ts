@@ -10,7 +10,10 @@ const LOCK_ATTEMPTS_MAX = 1_500;
 const LOCK_RETRY_MS = 20;
 const SQLITE_BUSY = 5;
 
-/** Undefined if another process holds the lock. The operating system releases the lock if the process dies. */
+/**
+ * Takes the lock at `path`, or returns undefined if another process holds it. The operating system releases
+ * the lock if the process dies.
+ */
 export function tryLock(path: string): { close(): void } | undefined {
   try {
     createDirectory(dirname(path));

@@ -12,7 +12,10 @@ export interface User {
   readonly gid: number;
 }
 
-/** Undefined if root owns the home, or there is none. On a mounted volume, root may own only the top directory. */
+/**
+ * The user other than root who owns the home. Undefined if root owns it, or there is no home. On a mounted
+ * volume, root may own only the top directory.
+ */
 export function unprivilegedOwnerOf(home: string): User | undefined {
   return (
     [home, join(home, "data"), join(home, "config")]

@@ -128,6 +128,7 @@ export class Journal implements RunOutbox {
   private read(key: string): OutboxEntry | undefined {
     const path = this.pathOf(key);
     const advice = "Check whether its transaction executed, then delete the file.";
+
     let json: Json;
     try {
       json = JSON.parse(readFileSync(path, "utf8"));
@@ -135,6 +136,7 @@ export class Journal implements RunOutbox {
       if (hasCode(cause, "ENOENT")) return undefined;
       throw inputErrorFrom(cause, `cannot read ${path}`, advice);
     }
+
     const { fingerprint, transaction }: Readonly<Record<string, unknown>> = Object(json);
     const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
     if (bytes === undefined || typeof fingerprint !== "string") {

@@ -123,11 +123,14 @@ export class WebApp {
       "cache-control": path.startsWith(ASSETS) ? ASSET_CACHING : "no-cache",
       "content-type": MEDIA_TYPES[extname(path)] ?? "application/octet-stream",
     };
+
     if (path === WEB_CONFIG_PATH) {
       return { headers, body: Buffer.from(JSON.stringify(toJson(webConfig, config))) };
     }
+
     const file = (await this.load())?.get(path);
     if (file === undefined) return undefined;
+
     if (!/\bgzip\b/.test(request.headers["accept-encoding"] ?? "")) return { headers, body: file.bytes };
     file.gzipped ??= promisify(gzip)(file.bytes, { level: 9 });
     return { headers: { ...headers, "content-encoding": "gzip" }, body: await file.gzipped };

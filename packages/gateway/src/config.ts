@@ -103,6 +103,7 @@ export async function readGatewayConfig(fileName: string, text: string): Promise
   const buffer = readBuffer(fileName, root);
   const sections = root.sections("inputs");
   if (sections.length === 0) root.missing("inputs");
+
   const inputs: InputConfig[] = [];
   for (const section of sections) {
     const input = await readInput(section);
@@ -111,6 +112,7 @@ export async function readGatewayConfig(fileName: string, text: string): Promise
     }
     inputs.push(input);
   }
+
   requireDistinct(
     sections.flatMap((it) => it.sections("meters")),
     "unit",

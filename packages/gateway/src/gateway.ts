@@ -63,10 +63,12 @@ class Gateway {
     this.queue = new Queue(database);
     this.problems = new Problems(database);
     this.signal = AbortSignal.any([options.signal, this.stopped.signal]);
+
     const log = options.logOf(LEDGER);
     const spool = directorySpool(join(options.config.buffer.directory, "spool"));
     const clientOptions = { ...options.client, preview: false, spool, signal: this.signal };
     this.recorder = new Recorder(database, clientOptions, options.meterKeys, log);
+
     const store = runStore(database);
     const client = new TaskClient({ ...clientOptions, store, onWarning: (it) => log.warn(it) });
     this.ledger = {

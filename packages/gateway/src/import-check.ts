@@ -27,7 +27,7 @@ export class ImportCheck {
     }
   }
 
-  /** Undefined if the input was usable, or had nothing new. */
+  /** Why the input was not usable. Undefined if it was, or had nothing new. */
   problem(): string | undefined {
     if (this.usable === 0) return this.malformed > 0 ? "has only malformed data" : undefined;
     const missing = this.unseen().map((names) => names.join(" or "));

@@ -170,10 +170,10 @@ async function simulate(workerData: CurveTask): Promise<readonly CurvePoint[]> {
 }
 
 function printCurve({ network, validators, points }: Curve): void {
-  for (const it of points) {
-    const busiest = `${it.busiest} ${percent(it.utilisation[it.busiest] ?? 0)}`;
-    const figures = [it.offered, it.throughput, it.medianMs, it.p99Ms];
-    printRow(WIDTHS, [network, validators, ...figures, busiest, it.limit ?? ""]);
+  for (const point of points) {
+    const busiest = `${point.busiest} ${percent(point.utilisation[point.busiest] ?? 0)}`;
+    const figures = [point.offered, point.throughput, point.medianMs, point.p99Ms];
+    printRow(WIDTHS, [network, validators, ...figures, busiest, point.limit ?? ""]);
   }
 }
 

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 const PACKAGE_DIRECTORY = dirname(fileURLToPath(new URL("../package.json", import.meta.url)));
 const DIGEST_CHARS = 16;
 
-/** Undefined if Git is missing or fails. */
+/** Runs Git and returns its output. Undefined if Git is missing or fails. */
 function git(directory: string, ...args: readonly string[]): string | undefined {
   const { status, stdout } = spawnSync("git", args, { cwd: directory, encoding: "utf8" });
   return status === 0 ? stdout.trim() : undefined;

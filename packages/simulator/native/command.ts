@@ -22,11 +22,13 @@ async function runSearch(options: Options, run: SearchOptions): Promise<number> 
     clearInterval(progress);
     process.stderr.write(CLEAR_LINE);
   });
+
   const { json } = summary;
   const [violation] = failed?.violations ?? [];
   if (!options.json) {
     console.log(violation === undefined ? `${summary.table}\nNo violation found.` : summary.progress);
   }
+
   const scenario =
     failed && violation && saveFailure(`failure-${failed.seed}`, failed.lines, violation, options, run);
   if (options.json) console.log(JSON.stringify({ ...json, violation: violation?.property, scenario }));

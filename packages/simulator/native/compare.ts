@@ -77,7 +77,7 @@ async function runAll(workers: readonly Worker[], requests: readonly RunRequest[
   return runs;
 }
 
-async function assumptionsOf({ protocols }: Experiment, known: KnownProtocols): Promise<Assumptions> {
+async function loadAssumptions({ protocols }: Experiment, known: KnownProtocols): Promise<Assumptions> {
   const assumptions = new Map<string, readonly string[]>();
   for (const [name, nameOrPath] of Object.entries(protocols)) {
     const protocol = await loadProtocol(known.get(nameOrPath) ?? nameOrPath);
@@ -96,7 +96,7 @@ async function runExperiment(
   const { seeds, pairs } = experiment;
   const conditions = conditionsOf(experiment);
   const protocols = Object.entries(experiment.protocols);
-  const assumptions = await assumptionsOf(experiment, known);
+  const assumptions = await loadAssumptions(experiment, known);
   console.log(assumptionsText(assumptions));
 
   const workers = Array.from(
@@ -106,13 +106,13 @@ async function runExperiment(
 
   const points: Point[] = [];
   try {
-    for (const it of casesOf(experiment)) {
+    for (const testCase of casesOf(experiment)) {
       for (const [protocol, nameOrPath] of protocols) {
         const source = known.get(nameOrPath) ?? nameOrPath;
-        const requests = seeds.map((seed) => ({ ...conditions, ...it, source, seed, pairs }));
-        points.push(pointOf(it, protocol, await runAll(workers, requests)));
+        const requests = seeds.map((seed) => ({ ...conditions, ...testCase, source, seed, pairs }));
+        points.push(pointOf(testCase, protocol, await runAll(workers, requests)));
       }
-      console.log(comparisonTable(it, points.slice(-protocols.length)));
+      console.log(comparisonTable(testCase, points.slice(-protocols.length)));
       writeComparison(out, points, experiment, assumptions);
     }
   } finally {

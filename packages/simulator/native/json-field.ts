@@ -17,7 +17,7 @@ export class JsonField {
     this.value = value;
   }
 
-  /** Undefined if the file lacks this field. */
+  /** This field, or undefined if the file lacks it. */
   get optional(): JsonField | undefined {
     return this.value === undefined ? undefined : this;
   }

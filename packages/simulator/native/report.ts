@@ -33,7 +33,13 @@ export class Summary {
     const { heights, transactions, viewChanges, crashes, partitions, attacks } = this.counts;
     const { runs, runsPerMinute, states } = this;
     return {
-      ...{ runs, runsPerMinute, heights, transactions, viewChanges, crashes, partitions },
+      runs,
+      runsPerMinute,
+      heights,
+      transactions,
+      viewChanges,
+      crashes,
+      partitions,
       protocolStates: states.size,
       rareStates: Object.fromEntries(RARE_STATES.map((name) => [name, states.get(name) ?? 0])),
       attacks: Object.fromEntries([...ADVERSARIES.keys()].map((name) => [name, attacks.get(name) ?? 0])),

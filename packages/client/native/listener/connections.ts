@@ -36,7 +36,10 @@ function endpointsOf({ localAddress, remoteAddress, remotePort }: Socket): strin
   return `${localAddress} ${remoteAddress} ${remotePort}`;
 }
 
-/** True if the client waits for the server. Otherwise the connection is idle, or the client is still sending or reading. */
+/**
+ * Whether the client waits for the server. Otherwise the connection is idle, or the client is still sending
+ * or reading.
+ */
 function isBusy({ response }: Connection): boolean {
   return response?.req.complete === true && !response.writableEnded;
 }
@@ -95,8 +98,10 @@ export class ConnectionLimiter {
       isCharged,
       pending: 0,
       response: undefined,
-      lastUsed: this.uses++,
+      lastUsed: this.uses,
     };
+    this.uses++;
+
     const ofSource = this.bySource.get(source) ?? new Set();
     this.bySource.set(source, ofSource.add(connection));
     this.byEndpoints.set(endpoints, connection);

@@ -48,6 +48,10 @@ const SLICE_MS = 2;
 /** The caller with the oldest request is forgotten first. */
 const BUDGETS_MAX = 32_768;
 
+/**
+ * The recent use of time by one caller or group. One number holds it: the use at time t, as a multiple of the
+ * allowed amount, is exp((readyAt - t) / DECAY_MS). It therefore decays without a timer.
+ */
 class Budget {
   /** When the used time has decayed to the allowed amount. The less was used, the earlier it is. */
   readyAt = -Number.MAX_VALUE;
@@ -118,6 +122,11 @@ function precedes(a: Queue, b: Queue): boolean {
   return a.caller === b.caller ? b.resource === "api" : a.caller.readyAt < b.caller.readyAt;
 }
 
+/**
+ * Every turn is charged to two budgets: its caller's and its group's. A turn starts only when both are within
+ * their share and its resource has capacity. Among such turns, the group that has used the least of its share
+ * goes first, and then the caller that has. A turn that has waited for `QUEUE_WAIT_MS` is rejected.
+ */
 export class Scheduler {
   /** The total time for which no work ran although some was queued, because its payers had used their shares. */
   throttledMs = 0;
@@ -169,6 +178,7 @@ export class Scheduler {
     }
   }
 
+  /** Finds or creates a budget, and moves it to the end of the map, which is kept in order of last use. */
   private budgetOf(name: string): Budget {
     const { budgets } = this;
     const budget = budgets.get(name) ?? new Budget();
@@ -207,17 +217,23 @@ export class Scheduler {
     this.clock.after(0, () => this.dispatch(this.clock.now() + SLICE_MS));
   }
 
+  /**
+   * Starts one turn after another until `sliceEnd`, and then yields. Sets a timer if no queued turn may
+   * start.
+   */
   private dispatch(sliceEnd: number): void {
     const now = this.clock.now();
     const { next, wakeAt, isOverShare } = this.select(now);
     this.throttledMs += now - (this.throttledSince ?? now);
     this.throttledSince = next === undefined && isOverShare ? now : undefined;
+
     if (next === undefined || now >= sliceEnd) {
       this.isAwake = false;
       if (next !== undefined) this.wake();
       else if (this.queues.size > 0) this.cancelTimer = this.clock.after(wakeAt - now, () => this.wake());
       return;
     }
+
     this.count(next.holders, 1);
     next.turns.shift()?.resolve();
     // This tick follows all pending microtasks, so the turn has been charged before the next one is chosen.
@@ -236,9 +252,11 @@ export class Scheduler {
           .shift()
           ?.reject(new Problem("RATE_LIMITED", "The request was queued for too long.", RETRY_AFTER));
       }
+
       const isBlocked = this.isAtCapacity(queue);
       const readyAt = isBlocked ? Number.POSITIVE_INFINITY : Math.max(group.readyAt, caller.readyAt);
       isOverShare ||= turns.length > 0 && !isBlocked && readyAt > now;
+
       if (turns[0] === undefined) this.queues.delete(name);
       else if (readyAt > now) wakeAt = Math.min(wakeAt, readyAt, turns[0].expiresAt);
       else if (next === undefined || precedes(queue, next)) next = queue;

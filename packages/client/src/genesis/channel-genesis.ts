@@ -21,7 +21,7 @@ export interface ChannelGenesis {
   readonly registration: ChannelRegistration;
 }
 
-/** Undefined unless the file is the genesis of a channel. Its signatures are not checked. */
+/** Parses the genesis of a channel, without checking its signatures. Undefined for any other file. */
 export function channelGenesisOf(json: Json): ChannelGenesis | undefined {
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis) || genesis.body.channel === undefined) return undefined;

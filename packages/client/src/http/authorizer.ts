@@ -52,9 +52,11 @@ export class Authorizer {
   async send<T extends { readonly response: FetchResponse }>(attempt: Attempt<T>): Promise<T> {
     const withCurrent = this.token === undefined ? undefined : await this.tryToken(attempt, this.token);
     if (withCurrent !== undefined) return withCurrent;
+
     const anonymous = await attempt(undefined);
     const isRequired = anonymous.response.status === UNAUTHORIZED;
     if (!asksForToken(anonymous.response) || (this.isAnonymous && !isRequired)) return anonymous;
+
     await discard(anonymous.response);
     const token = await this.obtain(isRequired);
     if (token === undefined) return await attempt(undefined);
@@ -67,7 +69,7 @@ export class Authorizer {
     this.isAnonymous = false;
   }
 
-  /** Undefined if the node rejects the token. */
+  /** Sends the request with a token. If the node rejects the token, forgets it and returns undefined. */
   private async tryToken<T extends { readonly response: FetchResponse }>(
     attempt: Attempt<T>,
     token: string,

@@ -299,6 +299,7 @@ export class LightApi {
     const { response } = open;
     const { status } = response;
     const retryAfterMs = parseSeconds(response.headers.get("retry-after"));
+
     if (type !== PROBLEM_TYPE) {
       await discard(response);
       // An error in another format probably comes from a proxy. Treat 5xx and 429 as retryable.
@@ -310,8 +311,10 @@ export class LightApi {
         retryAfterMs,
       );
     }
+
     const details = parseProblemDetails(await this.readJson(open, ERROR_BYTES_MAX), status);
     if (details === undefined) return this.malformed(`status ${status}`);
+
     if (this.ledgerVersion >= LEDGER_VERSION || !LACKING_STATUSES.includes(status)) {
       return new ApiError(details, retryAfterMs);
     }

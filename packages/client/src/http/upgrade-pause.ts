@@ -46,7 +46,7 @@ export class UpgradePause {
     return lateMs >= -UPGRADE_PAUSE_MS_MAX && lateMs <= LATE_MS_MAX;
   }
 
-  /** Undefined if no upgrade is scheduled. */
+  /** Records the time until the next upgrade. `inMs` is undefined if none is scheduled. */
   announce(inMs: number | undefined): void {
     const before = this.#dueAt;
     const dueAt = inMs === undefined ? undefined : Date.now() + inMs;

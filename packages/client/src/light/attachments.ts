@@ -22,6 +22,7 @@ export async function readAttachment(
   let size = 0;
   const timeout = AbortSignal.timeout(timeoutMs);
   const limited = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
+
   try {
     for await (const chunk of chunksOf(await api.fileContent(file, 0, limited))) {
       size += chunk.length;
@@ -32,6 +33,7 @@ export async function readAttachment(
     const isKnown = cause instanceof ApiError || cause instanceof ClientError;
     throw isKnown ? cause : new ClientError("NODE_UNREACHABLE", api.url, undefined, { cause });
   }
+
   const bytes = concatBytes(...chunks);
   if (equalBytes(portableHasher.sha256(bytes), digest)) return bytes;
   throw new ContentError("FILE_CORRUPT", idToText("file", file), `downloaded from ${api.url}`);

@@ -159,7 +159,7 @@ export function isTap(challenge: ChipChallenge | undefined): boolean {
 export type AuthenticitySubject =
   { readonly unit: Id<"unit"> } | { readonly seal: Id<"seal">; readonly challenge?: ChipChallenge };
 
-/** Undefined unless the text is the id of a unit or a seal. */
+/** Parses the id of a unit or a seal. Undefined for any other text. */
 export function parseSubject(id: string): AuthenticitySubject | undefined {
   const unit = idFromText("unit", id);
   const seal = idFromText("seal", id);
@@ -431,6 +431,10 @@ class AuthenticityCheck {
     this.isComplete = true;
   }
 
+  /**
+   * Adds the findings of a unit, its installed parts and its seals. The seal slots of a retired or scrapped
+   * unit are not read.
+   */
   private async checkUnit(id: Id<"unit">): Promise<PublicUnit> {
     const name = idToText("unit", id);
     const unit = await this.require(publicUnits, id, name);

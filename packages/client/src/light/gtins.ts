@@ -81,11 +81,13 @@ export async function findBatchByGtin(
 ): Promise<BatchSubject | undefined> {
   const subject = batchSubjectIn(link.token ?? "");
   if (subject === undefined) return undefined;
+
   const get: GtinSource["get"] = async (space, key) => (await source.read(space, key)).value;
   const assignment = await lotGtin({ get }, batchOf(subject)).catch(ignoreDenial);
   if (assignment?.gtin !== link.gtin || (link.batch ?? assignment.batch) !== assignment.batch) {
     return undefined;
   }
+
   const item = await proveBatchItem(source, subject).catch((error: unknown) => {
     if (error instanceof ApiError && error.code === "PIECE_NOT_FOUND") return undefined;
     throw error;
@@ -122,11 +124,13 @@ async function readGtinProduct(
   const get: GtinSource["get"] = (space, key) => source.get(space, key);
   const prefix = await findCompanyPrefix(source, gtin);
   if (prefix === undefined) return undefined;
+
   const brands = [prefix.holder, ...prefix.predecessors];
   const lists = await Promise.all(
     brands.map(async (brand) => (await get(gtinProducts, { brand, gtin })) ?? []),
   );
   const versions = [...new Map(lists.flat().map((it) => [bytesToKey(it), it])).values()];
+
   const recalls: GtinProduct["recalls"][number][] = [];
   for (const id of versions) {
     for await (const { record } of openRecallsOn(get, { kind: "product", id })) {
@@ -135,6 +139,7 @@ async function readGtinProduct(
       }
     }
   }
+
   return { gtin, brand: await provenName(chain, get, prefix.holder), versions, recalls };
 }
 

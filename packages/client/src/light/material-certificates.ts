@@ -16,13 +16,17 @@ export interface CertificateClaim {
   readonly covers?: string | undefined;
 }
 
-/** Empty unless the maker chose a detailed passport. `materials` saves a proof if none of them is certified. */
+/**
+ * The certificates of the consumed lots, each with the amount of material that it covers. Empty unless the
+ * maker chose a detailed passport. `materials` saves a proof if none of them is certified.
+ */
 export async function materialCertificates(
   read: Read,
   output: OutputKey | undefined,
   materials: readonly { readonly record: PublicLot }[],
 ): Promise<readonly CertificateClaim[]> {
   if (output === undefined || materials.every((it) => it.record.certificates.length === 0)) return [];
+
   const { per, inputs = [] } = (await read(certifiedContents, output)) ?? {};
   const portions = await Promise.all(
     inputs.map(async ({ lot, ratio, certificates }) => {
@@ -30,6 +34,7 @@ export async function materialCertificates(
       return certificates.map((id) => ({ id, text: `${ratio} ${record.unit} of ${record.class}` }));
     }),
   );
+
   return [...Map.groupBy(portions.flat(), (it) => bytesToKey(it.id)).values()].map((all) => ({
     id: must(all[0], "a portion").id,
     covers: `${all.map((it) => it.text).join(" and ")} per ${per === "pcs" ? "piece" : per}`,

@@ -67,10 +67,12 @@ export async function proveReceiptSummary(
     throw error;
   });
   if (response === undefined) return undefined;
+
   const { receipt, index, receiptCount, siblings, header, anchor } = response;
   if (receipt.kind !== "transaction" || !equalBytes(receipt.cause, txid)) {
     throw light.unproven("got the receipt of a different transaction");
   }
+
   await verifyHeaders(light, [header], anchor);
   const items = [receiptDigest(light.chain, catalog, receipt)];
   verifyReceipts(light, header, { count: receiptCount, first: index, items, siblings });
@@ -125,7 +127,10 @@ export async function proveExpiry(
   return true;
 }
 
-/** Undefined if the transaction has no outcome yet, or if the node withholds it. */
+/**
+ * Proves a transaction's receipt, or else its expiry. Undefined if it has no outcome yet, or if the node
+ * withholds it.
+ */
 export async function proveOutcome(
   api: Pick<Api, "receiptProof" | "txidsProof">,
   light: LightClient,

@@ -408,9 +408,11 @@ class ProductReader {
       attached && (await this.source.file(attached, PROCESS_BYTES_MAX).catch(ignoreDigestMismatch));
     const steps = processOf(version, file);
     if (steps === undefined) return undefined;
+
     // Only the job's private record has the order of its steps.
     const readsJob = asParty && details !== undefined && version.requiredSteps.length > 1;
     const job = readsJob ? await this.get(jobs, details.job).catch(ignoreDenial) : undefined;
+
     const results = compareProcess(steps, { unit, job: job ?? publicJob, events: details && this.items });
     return await Promise.all(
       results.map(async (it) => ({

@@ -228,11 +228,13 @@ export class PassportProof implements PassportSource {
     if (entries.some((it) => it.height > last.height)) {
       throw unproven(`an entry is after height ${last.height}`);
     }
+
     this.head = verifyOffline(trusted, { changes, head: first, entries: [...entries, last] }, crypto);
     if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX) {
       throw unproven("its entries are from different times");
     }
     checkVersion(entries);
+
     this.chain = { chainId, hasher: crypto.hasher };
     this.subject = parsed;
     this.entries = new Map(entries.map((it) => [bytesToHex(it.key), it]));

@@ -64,11 +64,13 @@ async function provePiece(source: PieceSource, token: PieceToken, { root }: Batc
   ) {
     throw new ClientError("UNPROVEN", batches.name, "the piece does not belong to the batch");
   }
+
   // The node chose the key, so the page itself must show that it is this piece's.
   const { value: page } = await source.read(piecePages, key);
   if (page === undefined || page.first !== pageStart(position) || !equalBytes(page.batch, token.batch)) {
     throw new ClientError("UNPROVEN", piecePages.name, "the page does not have the piece");
   }
+
   if (page.root === undefined) return { serial, lot: token.batch, isVoid: false };
   if (label === undefined || !verifyLabel(hasher, page.root, position, label)) {
     throw new ClientError("STALE", piecePages.name, "the state of the label does not match its page");

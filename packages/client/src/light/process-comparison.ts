@@ -62,6 +62,11 @@ export function isStepVerified({
 export const PROCESS_UNAVAILABLE =
   "The design's bill of process is unavailable or invalid, so its steps cannot be checked.";
 
+/**
+ * Compares a unit's records with its bill of process, and gives each step a status. Steps other than a
+ * machine's are matched with events in order, and no event counts for two steps. A step is reordered if all
+ * of its unused events precede the event of an earlier step.
+ */
 export function compareProcess(
   steps: readonly ProcessStep[],
   records: ProcessRecords,
@@ -71,6 +76,7 @@ export function compareProcess(
   const events = unit.batch === undefined ? records.events && productionEvents(records.events) : undefined;
   const finalInspection = steps.findLast((it) => it.by === "inspection");
   const used = new Set<number>();
+
   return steps.map((step): StepResult => {
     if (step.by === "machine") return machineResult(step, steps, records.job);
     const isFinal = step === finalInspection;
@@ -78,12 +84,14 @@ export function compareProcess(
       return { step, status: "failed", ...lastInspector(events ?? []) };
     }
     if (events === undefined) return { step, status: "hidden" };
+
     const candidates = recordsOf(step, events, unit.maker, isFinal).filter((it) => !used.has(it.at));
     const previous = Math.max(-1, ...used);
     const later = candidates.filter((it) => it.at > previous);
     const found = later.find((it) => it.by !== undefined) ?? later[0] ?? candidates[0];
     if (found === undefined) return { step, status: "missing" };
     if (found.by === undefined) return { step, status: "hidden" };
+
     used.add(found.at);
     const status = found.at > previous ? "done" : "reordered";
     return { step, status, signer: { kind: "participant", id: found.by } };
@@ -99,10 +107,12 @@ function machineResult(
   if (job === undefined) return { step, status: "hidden" };
   const { machine, stepsDone } = job;
   if (machine === undefined || stepsDone?.includes(step.name) === false) return { step, status: "missing" };
+
   const signer = { kind: "machine", id: machine } as const;
   if (stepsDone === undefined) {
     return { step, status: "done", signer, isOrderHidden: steps[1]?.by === "machine" };
   }
+
   const earlier = steps.slice(0, steps.indexOf(step));
   const isEarly = earlier.some((it) => stepsDone.indexOf(it.name) > stepsDone.indexOf(step.name));
   return { step, status: isEarly ? "reordered" : "done", signer };

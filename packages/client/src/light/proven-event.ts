@@ -25,7 +25,7 @@ export function digestOfEvent(light: LightClient, proven: ProvenEvent): Digest {
   return eventDigest(light.chain, proven.salt, proven.bytes);
 }
 
-/** Undefined if the event is withheld, or belongs to a module that this client lacks. */
+/** The decoded event. Undefined if it is withheld, or belongs to a module that this client lacks. */
 export function valueOfEvent(proven: ProvenEvent): Named | undefined {
   if (proven.kind === "withheld") return undefined;
   if (proven.kind === "disclosed") return proven.event;

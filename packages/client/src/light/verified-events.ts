@@ -109,25 +109,32 @@ class VerifiedFeed {
     this.next = this.cursor && startOf(Math.max(1, this.cursor.height));
   }
 
-  /** The position moves only after the whole page has been verified. */
+  /**
+   * Reads and verifies the next page of events. The position moves only after the whole page has been
+   * verified.
+   */
   async readPage(api: Api, light: LightClient): Promise<readonly FeedEvent[]> {
     const { signal, onWithheld } = this.options;
     this.next ??= startOf((await light.readHead()).header.height + 1);
     const page = await api.eventsProof({ from: this.next.height, receipt: this.next.receipt, signal });
+
     const headers = page.blocks.map((it) => it.header);
     const latest = await verifyHeaders(light, headers, page.anchor);
     if (headers.length === 0) this.requireEnd(light, latest, this.next);
     const { items, next } = verifyPage(light, page, this.next);
+
     const unseen = items.filter((it) => it.height !== this.cursor?.height || it.index > this.cursor.index);
     const events = unseen.flatMap(({ index, proven, ...origin }) => {
       const event = valueOfEvent(proven);
       return event === undefined ? [] : [{ cursor: `${origin.height}.${index}`, ...origin, event }];
     });
+
     const withheld = unseen.filter((it) => it.proven.kind === "withheld").length;
     if (withheld > 0 && onWithheld === undefined) {
       throw new ClientError("EVENTS_WITHHELD", api.url, `${withheld}`);
     }
     if (withheld > 0) onWithheld?.(withheld);
+
     this.next = next;
     this.isAtEnd = next.height > latest.height && light.isFresh(latest.time);
     return events;

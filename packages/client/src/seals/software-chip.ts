@@ -75,7 +75,7 @@ function isChipRecord(value: unknown): value is ChipRecord {
   );
 }
 
-/** Undefined if the text is not a chip file. */
+/** Parses a chip file. Undefined for any other text. */
 export function parseChipRecord(text: string): ChipRecord | undefined {
   try {
     const parsed: unknown = JSON.parse(text);

@@ -104,6 +104,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
   const payer = payerOf(state, sender);
   const validators = state.get(validatorSet, SINGLETON_KEY);
   if (payer === undefined || validators === undefined) return undefined;
+
   const { account } = payer;
   const allowance = allowanceOf(state, payer, sender);
   const now = BigInt(Date.now()) * MILLISECOND;
@@ -115,6 +116,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
     return reserveShareOf(registry, { ops, bytes });
   };
   const wait = budgetWait(allowance, { levelMax: CLIENT_LEVEL_MAX, levelOf, reserveShare });
+
   return {
     budgetPercent: Math.max(...allowance.regular.map((it) => budgetPercentOf(levelOf(it)))),
     statePercent: statePercentOf(

@@ -131,14 +131,20 @@ export async function buildTransaction(
   return finish(await options.signer.sign(digest));
 }
 
+/**
+ * Validates a transaction, and returns the digest to sign and a function that completes it with the
+ * signature.
+ */
 function prepare(options: BuilderOptions<AsyncSigner>, ops: readonly Op[]) {
   const { chainId, signer, validFor = DEFAULT_VALIDITY, now = systemTime } = options;
   const at = nextAt(chainId, now());
   const validUntil = addNanos(at, validFor);
+
   const unsigned = { chainId, for: options.for, at, validUntil, ops };
   const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
   const validated = validate(schema, draft);
   if (isRejection(validated)) throw invalid(ops, validated);
+
   const { digest, withSignature } = draftTransaction(schema, portableHasher, signer, unsigned);
   const finish = (signature: Uint8Array): SignedTransaction => {
     const bytes = withSignature(signature);

@@ -175,10 +175,13 @@ export function nearestMeasurementIn(measurement: Measurement, unit: string) {
     const units = family === undefined ? wholeUnitOf(unit) : Object.keys(family).join(", ");
     throw invalid(measurement, units === "" ? "expected no unit" : `expected the unit ${units}`);
   }
+
   const shift = exponent - measurement.decimals - from.decimals + to.decimals;
   const dividend = measurement.digits * from.digits * 10n ** BigInt(Math.max(shift, 0));
   const divisor = to.digits * 10n ** BigInt(Math.max(-shift, 0));
+
   const remainder = dividend % divisor;
+  // The second term is 1 if the remainder is at least half of the divisor.
   const value = Number(dividend / divisor + (2n * remainder) / divisor);
   if (!Number.isSafeInteger(value)) throw invalid(measurement, "the value is too large");
   return { value, isExact: remainder === 0n };

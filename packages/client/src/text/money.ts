@@ -16,6 +16,7 @@ export function parseMoney(text: string, { code, decimals }: CurrencyFormat): Am
   const [, whole, fraction = ""] = DECIMAL.exec(text) ?? [];
   const subject = `invalid amount ${JSON.stringify(text)}`;
   const example = decimals === 0 ? "12" : `12.${"5".padEnd(decimals, "0")}`;
+
   if (decimals > 0 && DECIMAL_COMMA.test(text)) {
     throw new InputError(subject, `Write ${text.replace(",", ".")}, with a point instead of the comma.`);
   }
@@ -25,6 +26,7 @@ export function parseMoney(text: string, { code, decimals }: CurrencyFormat): Am
   if (/[1-9]/.test(fraction.slice(decimals))) {
     throw new InputError(subject, `${code} has ${decimals} decimal places, as in ${example}.`);
   }
+
   const minorUnits = Number(whole + fraction.slice(0, decimals).padEnd(decimals, "0"));
   if (Amount.is(minorUnits)) return minorUnits;
   throw new InputError(subject, `The maximum is ${formatMoney(Amount.max, { code, decimals })}.`);

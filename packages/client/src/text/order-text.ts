@@ -10,6 +10,7 @@ export function settlementText({ terms }: Order, settlement: Settlement, money: 
   const forMaker = earned + (charges === undefined ? 0 : charges.shipping + charges.tax);
   const ordered = `${terms.quantity} ${terms.quantity === 1 ? "unit" : "units"}`;
   const goods = payable.length === terms.quantity ? ordered : `${payable.length} of ${ordered}`;
+
   const payment = [
     `The buyer pays ${money(total)} for ${goods}${terms.paymentTerms === undefined ? "" : " on payment terms"}.`,
     `The maker's share is ${money(forMaker)}${penalty > 0 ? `, after a late penalty of ${money(penalty)}` : ""}.`,
@@ -18,6 +19,7 @@ export function settlementText({ terms }: Order, settlement: Settlement, money: 
     total === 0 ? "The buyer pays nothing." : `The buyer pays only ${money(total)}, for inspection.`,
     "The maker is not paid.",
   ];
+
   return [
     ...(payable.length > 0 ? payment : noPayment),
     forfeited > 0 && `The buyer receives ${money(forfeited)} of the maker's bond.`,

@@ -30,6 +30,7 @@ export function parseParameter(
   if (text === "default") {
     return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
   }
+
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
@@ -37,6 +38,7 @@ export function parseParameter(
       : { kind: "duration", value: duration };
   const parameter = parameterOf(name);
   if (isParameterValue(parameter, value, isFast)) return { name, value };
+
   const { unit, max } = parameter;
   return `${name} must be a ${unit} from ${formatParameter(parameterMin(parameter, isFast))} to ${formatParameter(max)}, got ${text}`;
 }

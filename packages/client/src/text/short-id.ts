@@ -10,5 +10,6 @@ export function shortId<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
 
 /** Like `shortId`, for an id in its text form. */
 export function shortIdText(id: string): string {
+  // In Bech32m, the last "1" separates the prefix from the data, whose alphabet has no "1".
   return id.slice(0, id.lastIndexOf("1") + 1 + SHORT_ID_CHARACTERS);
 }

@@ -64,10 +64,12 @@ export function shownJson(shape: Shape, json: Json, medium: Medium = "data"): Js
   if (shape.kind === "optional") return shownJson(shape.of, json, medium);
   if (shape.kind === "list" && Array.isArray(json)) return json.map((it) => shownJson(shape.of, it, medium));
   if (typeof json !== "object" || json === null) return json;
+
   const values: Readonly<Record<string, Json>> = Object(json);
   const variant = shape.kind === "variant" ? shape.kinds[`${values["kind"]}`] : undefined;
   const fields = shape.kind === "tuple" ? shape.fields : variant;
   if (fields === undefined) return json;
+
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {
       if (variant && name === "kind") return [name, shownKind(variant, `${value}`, medium)];

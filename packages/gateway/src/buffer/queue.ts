@@ -131,7 +131,9 @@ export class Queue {
     this.database.run(sql, [reason, id]);
   }
 
-  /** False unless the event is refused. */
+  /**
+   * Queues a refused event again, for another job if one is given. Returns false if the event is not refused.
+   */
   retry(id: number, job: Id<"job"> | undefined): boolean {
     const sql = `UPDATE events SET status = 'pending', reason = NULL, job = coalesce(?, job), retries = retries + 1
       WHERE id = ? AND status = 'refused'`;

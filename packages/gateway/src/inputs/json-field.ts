@@ -17,7 +17,7 @@ export function numberField(data: unknown, ...path: readonly string[]): number |
   return typeof value === "number" ? value : undefined;
 }
 
-/** Empty if there is no list at the path. */
+/** The list at the path. Empty if there is none. */
 export function listField(data: unknown, ...path: readonly string[]): readonly unknown[] {
   const value = field(data, ...path);
   return Array.isArray(value) ? value : [];

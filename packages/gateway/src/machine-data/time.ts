@@ -5,7 +5,7 @@ const NANOSECOND_DIGITS = 9;
 /** The start of the year 2200. Later times do not fit the buffer's 64-bit integers for long. */
 const TIME_MS_MAX = 7_258_118_400_000;
 
-/** Undefined for a time before 1970 or after 2199. */
+/** Converts milliseconds since 1970 to a timestamp. Undefined for a time before 1970 or after 2199. */
 export function timeFromMs(ms: number): Nanos | undefined {
   return ms >= 0 && ms < TIME_MS_MAX ? Nanos.of(BigInt(Math.floor(ms)) * MILLISECOND) : undefined;
 }

@@ -132,7 +132,7 @@ async function readingOp({ client, meterKeys, event }: Recording, body: BodyOf<"
   return op("meter.submit", await signReading(client.chainId, device, { unit, at: event.to, values }));
 }
 
-async function opOf(
+async function buildOp(
   recording: Recording,
   body: BodyOf<"step" | "batch" | "reading" | "condition" | "unitCondition">,
 ) {
@@ -162,5 +162,5 @@ async function opOf(
 export async function recordEvent(recording: Recording): Promise<void> {
   const { body } = recording.event;
   if (body.kind === "jobStart") await startedJob(recording, body);
-  else await recording.run.submit("record", () => opOf(recording, body));
+  else await recording.run.submit("record", () => buildOp(recording, body));
 }

@@ -105,6 +105,7 @@ export class Recorder {
     const machine = await this.machine();
     const name = `event ${event.id} (${describeEvent(event.body)}, ${formatTimestamp(event.from)})`;
     const telemetry = queue.telemetry(event.id);
+
     this.currentEvent = event.id;
     try {
       await client.run("gateway", event.id, (run) =>
@@ -115,6 +116,7 @@ export class Recorder {
       this.setAside(event, name, errorText(error));
       return;
     }
+
     queue.finish(event.id, event.body.kind === "jobStart" ? "skipped" : "recorded");
     if (event.body.kind === "jobStart") return;
     this.recorded++;

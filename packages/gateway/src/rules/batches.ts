@@ -30,9 +30,14 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const openBatch = tuple({ pieces: count, from: Nanos.schema, to: Nanos.schema, seenAt: Nanos.schema });
 const stateSchema = tuple({ total: optional(count), at: Nanos.schema, open: optional(openBatch) });
 
+/**
+ * Turns the increases of a piece counter into batches. The open batch ends when it has `size` pieces, after
+ * `idle` without a piece, or when the counter or the clock goes back.
+ */
 function startRun({ counter, size, idle, prefix }: BatchSettings, context: RuleContext): RuleRun {
   const series = `batch ${context.input}`;
   let { total, at = Nanos.of(0n), open } = loadState(context, series, stateSchema) ?? {};
+
   const endBatch = () => {
     if (open === undefined) return;
     const { from, to, pieces } = open;
@@ -42,10 +47,13 @@ function startRun({ counter, size, idle, prefix }: BatchSettings, context: RuleC
     context.queue.add({ series, from, to, body: { kind: "batch", ...activity, number, pieces } });
     open = undefined;
   };
+
   const update = ({ time }: Observation, value: number) => {
     // The first value is only the baseline. So is a lower one: counting it could count old pieces again.
     const added = value - (total ?? value);
-    [total, at] = [value, time];
+    total = value;
+    at = time;
+
     if (open !== undefined && (added < 0 || time < open.to || time - open.to >= idle)) endBatch();
     if (added > STOCK_PIECES_MAX) {
       context.reject({ reason: `${counter} rose too far`, data: `${value}` });
@@ -54,11 +62,13 @@ function startRun({ counter, size, idle, prefix }: BatchSettings, context: RuleC
     }
     if (open !== undefined && open.pieces >= size) endBatch();
   };
+
   return {
     apply(item) {
       if (item.kind !== "observation" || !isOneOf(item.name, [counter])) return;
       // A redelivered value would look like a reset. The next total includes any piece that is skipped here.
       if (item.time <= at && !isClockError(at, item.time)) return;
+
       const value = numberOf(context, item);
       if (value === undefined) return;
       if (Number.isSafeInteger(value) && value >= 0) update(item, toInteger(value));

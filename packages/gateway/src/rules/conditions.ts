@@ -55,10 +55,12 @@ export const reportedConditions: Rule = (context) => {
 /** Returns whether the condition is active, or undefined if the observation has no usable value. */
 function readTest(section: ConfigSection): (context: RuleContext, it: Observation) => boolean | undefined {
   const states = section.texts("is");
-  const [above, below] = ["above", "below"].map((key) => section.parsed(key, "a number", parseNumber));
+  const above = section.parsed("above", "a number", parseNumber);
+  const below = section.parsed("below", "a number", parseNumber);
   if ((states === undefined) === ((above ?? below) === undefined)) {
     section.fail("observation", "expected either `is`, or one or both of `above` and `below`");
   }
+
   if (states !== undefined) return (_, { value }) => isOneOf(value, states);
   return (context, observation) => {
     const value = numberOf(context, observation);

@@ -36,6 +36,11 @@ const stateSchema = tuple({
   waitingSince: optional(Nanos.schema),
 });
 
+/**
+ * Keeps the latest value of each of a unit's meters, and queues them together as one reading once all have a
+ * value. Readings are `every` apart in the machine's time, unless values have waited that long or the data
+ * ends.
+ */
 function startRun({ unit, every, sources }: MeterSettings, context: RuleContext): RuleRun {
   const series = `reading ${idToText("unit", unit)}`;
   let state = loadState(context, series, stateSchema) ?? {
@@ -43,6 +48,7 @@ function startRun({ unit, every, sources }: MeterSettings, context: RuleContext)
     at: Nanos.of(0n),
     waitingSince: undefined,
   };
+
   const queueReading = (interval: bigint) => {
     const { at } = state;
     const values = sources.flatMap(({ meter }) => state.values.filter((it) => it.meter === meter));
@@ -51,19 +57,23 @@ function startRun({ unit, every, sources }: MeterSettings, context: RuleContext)
     context.queue.add({ series, from: at, to: at, body: { kind: "reading", unit, values } });
     state = { ...state, waitingSince: undefined };
   };
+
   const update = ({ meter, scale }: MeterSource, observation: Observation) => {
     const number = numberOf(context, observation);
     if (number === undefined) return;
+
     const value = toInteger(Math.floor(scale(number)));
     if (value < 0 || value > METER_TOTAL_MAX) {
       context.reject({ reason: `${meter} must be from 0 to ${METER_TOTAL_MAX}`, data: `${value}` });
       return;
     }
+
     // A reading waits for the next timestamp, because the other meters may have values with the same one.
     if (state.waitingSince !== undefined && observation.time > state.at) queueReading(every);
     const values = [...state.values.filter((it) => it.meter !== meter), { meter, value }];
     state = { values, at: observation.time, waitingSince: state.waitingSince ?? now() };
   };
+
   return {
     apply(item) {
       if (item.kind !== "observation") return;

@@ -183,6 +183,7 @@ class StepRun implements RuleRun {
     const earlier = context.queue.latest(this.series, time);
     // This time belongs to a step that was found before.
     if (this.open?.from === time || (earlier !== undefined && isWithin(earlier, time))) return;
+
     this.end(time, "interrupted");
     this.open = {
       from: time,
@@ -197,6 +198,7 @@ class StepRun implements RuleRun {
       bytes: 0,
       isFaulted: this.faultedAt === time,
     };
+
     // Otherwise the job or the step is not certain yet, and the job starts when the step is recorded.
     if (job === undefined && (settings.job !== undefined || settings.minDuration > 0n)) return;
     const body = { kind: "jobStart", job: this.open.job, content, isImported: context.isFinite } as const;
@@ -266,7 +268,7 @@ function isPartial({ body }: QueuedEvent): boolean {
   return body.kind === "step" && body.outcome === "partial";
 }
 
-/** Undefined for `steps: off`. */
+/** Builds an input's step rule from its `steps` section and the defaults. Undefined for `steps: off`. */
 export function readStepRule(input: ConfigSection, defaults: StepDefaults | undefined): Rule | undefined {
   if (input.isValue("steps") && input.choice("steps", ["off"]) === "off") return undefined;
 

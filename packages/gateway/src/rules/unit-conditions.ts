@@ -38,6 +38,11 @@ const intervalSchema = tuple({
 
 type Interval = ValueOf<typeof intervalSchema>;
 
+/**
+ * Collects one observation's samples into intervals, and queues each interval's range and telemetry as one
+ * event. At most one interval is open, and it is saved with the rule's state. Samples at times that were
+ * already reported are skipped.
+ */
 function startRun(settings: Settings, context: RuleContext): RuleRun {
   const { unit, every, measured } = settings;
   const series = `unit condition ${context.input} ${idToText("unit", unit)} ${measured}`;

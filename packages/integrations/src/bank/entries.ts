@@ -62,32 +62,42 @@ export class EntryProcessor {
     return paused || this.bank.ledger.now() > attestedUntil ? 0 : attested - supply;
   }
 
-  /** Returns false if the entry waits for reserves. */
+  /** Settles an entry or sends it to review. Returns false if it waits for reserves. */
   async process(entry: Entry): Promise<boolean> {
     const { store, log } = this.bank;
-    const outcome = await this.outcomeOf(entry);
+    const outcome = await this.applyToLedger(entry);
     if (outcome === "waiting") return false;
+
     if (typeof outcome === "string") {
       if (outcome !== "daily-limit") store.sendToReview(entry, outcome);
       log.warn(`The bank entry ${shortEntryId(entry)} needs a review: ${outcome}.`);
-    } else store.settle(entry.id, "done", outcome.mintedAs);
+    } else {
+      store.settle(entry.id, "done", outcome.mintedAs);
+    }
     return true;
   }
 
-  private async outcomeOf(entry: Entry): Promise<Outcome> {
+  /**
+   * Mints for a credit, burns for a debit, and passes a rejection on to its withdrawal. A returned withdrawal
+   * is first burned and then minted again. An entry that fits none of these gets a reason for review.
+   */
+  private async applyToLedger(entry: Entry): Promise<Outcome> {
     const { kind, hold, reason, assignedTo } = entry;
     if (kind === "credit" || (kind === "return" && (hold === undefined || assignedTo !== undefined))) {
       return await this.mintOnce(entry, () => this.recipientOf(entry));
     }
+
     if (reason !== undefined || hold === undefined) return reason ?? "unexpected-debit";
     if (kind === "rejection") return await this.reject(hold);
     if (kind === "debit") {
       return this.bank.store.hasSettledDebit(hold) ? "withdrawal-mismatch" : this.burn(entry, hold);
     }
+
     // A return shows that the payment was made, even if the statement with its debit has not arrived.
     const burned = await this.burn(entry, hold);
     const withdrawal = this.bank.withdrawals.get(hold);
     if (burned !== DONE || withdrawal === undefined) return "withdrawal-mismatch";
+
     const outcome = await this.mintOnce(entry, () => Promise.resolve(withdrawal.account));
     if (typeof outcome !== "string") this.bank.withdrawals.setStatus(hold, "returned");
     return outcome;
@@ -130,6 +140,7 @@ export class EntryProcessor {
     if (assignedTo !== undefined) return assignedTo;
     if (reason !== undefined || reference === undefined) return reason ?? "unmatched";
     if (store.isReversed(entry)) return "reversed";
+
     // The table lacks a reference that was handed out before the database was lost.
     if (store.accountsOf(reference).length === 0 && !this.hasListedParticipants) {
       for await (const page of ledger.participants()) {
@@ -139,6 +150,7 @@ export class EntryProcessor {
       }
       this.hasListedParticipants = true;
     }
+
     const [account, another] = store.accountsOf(reference);
     return another === undefined ? (account ?? "unmatched") : "ambiguous";
   }

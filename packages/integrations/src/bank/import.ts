@@ -157,23 +157,23 @@ function importRejection(
 ): readonly boolean[] {
   const hold = holdOfPayment(paymentId);
   if (hold === undefined) return [];
+
   const id = digestOf("rejection", paymentId, ...reasons);
   const isNew = store.add({
-    ...{
-      id,
-      creditId: id,
-      kind: "rejection",
-      hold,
-      details: 1,
-      shownAmount: "",
-      remittance: reasons.join(" "),
-    },
-    ...{ amount: undefined, bookingDate: undefined, bankReference: undefined, reference: undefined },
-    ...{
-      partyName: undefined,
-      partyAccount: undefined,
-      reason: isConclusive ? undefined : "rejection-unclear",
-    },
+    id,
+    creditId: id,
+    kind: "rejection",
+    hold,
+    details: 1,
+    shownAmount: "",
+    remittance: reasons.join(" "),
+    amount: undefined,
+    bookingDate: undefined,
+    bankReference: undefined,
+    reference: undefined,
+    partyName: undefined,
+    partyAccount: undefined,
+    reason: isConclusive ? undefined : "rejection-unclear",
   });
   return [isNew];
 }

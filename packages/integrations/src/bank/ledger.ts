@@ -69,7 +69,8 @@ export function issuerLedger(client: TaskClient, store: BankStore): IssuerLedger
     now: () => client.now(),
     sender: () => client.publicKey(),
     async submit(ops) {
-      await client.submit("bank", attempts++, async () => {
+      const attempt = attempts++;
+      await client.submit("bank", attempt, async () => {
         await requireNotPaused(client, store);
         return ops;
       });

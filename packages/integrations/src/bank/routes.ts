@@ -46,7 +46,7 @@ function requireCurrency({ account }: Bank, currency: string): void {
 }
 
 /** The participant whose current key, or active session with read access, this is. */
-async function readerOf(client: TaskClient, key: Uint8Array): Promise<Id<"acct"> | undefined> {
+async function findReader(client: TaskClient, key: Uint8Array): Promise<Id<"acct"> | undefined> {
   const use = await client.get(keys, key);
   if (use?.kind === "participant") {
     return equalBytes((await client.require(participants, use.id)).key, key) ? use.id : undefined;
@@ -60,13 +60,15 @@ async function readerOf(client: TaskClient, key: Uint8Array): Promise<Id<"acct">
 async function authenticate(client: TaskClient, bank: Bank, body: Uint8Array) {
   const { request, key: publicKey, signature } = parseBody(signedBankRequest, body);
   requireCurrency(bank, request.currency);
+
   const age = client.now() - request.time;
   if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX) {
     throw new HttpError(401, "REQUEST_EXPIRED", "The request's time is wrong. Check your device's clock.");
   }
+
   const message = bankRequestDigest(client.chainId, request);
   const isSigned = portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
-  const account = isSigned ? await readerOf(client, publicKey) : undefined;
+  const account = isSigned ? await findReader(client, publicKey) : undefined;
   if (account !== undefined) return { account, payout: request.payout };
   throw new HttpError(
     401,
@@ -83,6 +85,7 @@ async function payInDetails(client: TaskClient, bank: Bank, body: Uint8Array): P
   if (status === undefined || status === "CLOSED") {
     throw new HttpError(404, "NOT_FOUND", "The account does not exist, or is closed.");
   }
+
   const { holder, iban, bic, testBank } = bank.account;
   const reference = payInReference(account);
   bank.store.addReference(account, reference);
@@ -96,8 +99,11 @@ async function payInDetails(client: TaskClient, bank: Bank, body: Uint8Array): P
     until: client.after(DETAILS_LIFETIME),
     testBank,
   };
-  const signature = await (await client.signer()).sign(payInDigest(client.chainId, details));
-  const session = must(await proveSession(client, await client.publicKey()), "the server's session");
+
+  const signer = await client.signer();
+  const signature = await signer.sign(payInDigest(client.chainId, details));
+  const key = await client.publicKey();
+  const session = must(await proveSession(client, key), "the server's session");
   return toJson(signedPayInDetails, { details, signature, session });
 }
 
@@ -131,6 +137,7 @@ async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Prom
   if (await isPaused(bank.ledger, bank.store)) {
     throw new HttpError(409, "BANK_PAUSED", "Withdrawals are paused. Try again later.");
   }
+
   const digest = payoutDigest(client.chainId, payout);
   if (bank.withdrawals.addPayout(account, digest, payout)) return toJson(payoutResponse, { payout: digest });
   const detail = `You have started ${PAYOUTS_PER_ACCOUNT_MAX} withdrawals without finishing them. Try again tomorrow.`;

@@ -19,7 +19,8 @@ export function isCaptureType(mediaType: string): boolean {
 }
 
 export async function signedCaptureType(client: TaskClient, digest: Uint8Array): Promise<string> {
-  const signature = await (await client.signer()).sign(messageOf(client, digest));
+  const signer = await client.signer();
+  const signature = await signer.sign(messageOf(client, digest));
   return PREFIX + Buffer.from(signature).toString("base64url");
 }
 

@@ -113,7 +113,8 @@ export class CaptureWorker {
     }
 
     try {
-      const capture = await this.parse(await this.download(anchor));
+      const downloaded = await this.download(anchor);
+      const capture = await this.parse(downloaded);
       db.transaction(() => {
         jobs.add(capture, new Date(Number(record.registeredAt / MILLISECOND)).toISOString());
         jobs.setFile(capture.id, file);

@@ -132,12 +132,14 @@ export class Correction {
       this.retract(wrong, related);
       return;
     }
+
     const { store, facts, correctable } = this.stores;
     const event = correctiveEvent(edit(store.ledgerEvent(wrong.id)), this.entry, this.chainId);
     const id = String(event["eventID"]);
     const terms = [
       ...new Map([...wrong.terms, ...facts.recordTerms(event)].map((it) => [it.join(), it])).values(),
     ];
+
     store.declareError(wrong.id, errorDeclaration(this.entry, [id, ...related]), wrong.terms);
     store.addLedgerEvent(event, terms);
     correctable.replace(wrong, { id, quantities, terms });

@@ -103,14 +103,17 @@ export class EventStore {
     if (earlier.some((it) => it.partner !== partner)) {
       return "was captured with another API key. Use an eventID of your own";
     }
+
     if (event.declaration === "") {
       return earlier.some((it) => it.declaration === "")
         ? "already exists with other content. Declare an error, and capture the correction with a new eventID"
         : undefined;
     }
+
     if (earlier.filter((it) => it.declaration !== "").length >= DECLARATIONS_PER_ID_MAX) {
       return `already has ${DECLARATIONS_PER_ID_MAX} error declarations, which is the limit`;
     }
+
     // An error declaration also identifies its original by content.
     const { fullHash } = event;
     const isOwn = earlier.some((it) => it.fullHash === fullHash);

@@ -47,6 +47,7 @@ function create({ db }: EpcisContext, call: Call, caller: ApiKey): Definition {
   const { name, query }: JsonObject = isJsonObject(json) ? json : {};
   if (typeof name !== "string" || !NAME.test(name) || !isJsonObject(query)) throw invalidDefinition();
   parseEpcisQuery(parametersOf(query));
+
   if (db.all("SELECT 1 FROM epcis_queries WHERE owner = ?", [caller.name]).length >= QUERIES_PER_KEY_MAX) {
     throw new HttpError(
       400,
@@ -54,15 +55,13 @@ function create({ db }: EpcisContext, call: Call, caller: ApiKey): Definition {
       `An API key can save ${QUERIES_PER_KEY_MAX} queries. Delete one.`,
     );
   }
-  if (
-    db.run("INSERT OR IGNORE INTO epcis_queries VALUES (?, ?, ?)", [
-      caller.name,
-      name,
-      JSON.stringify(query),
-    ]) === 0
-  ) {
+
+  const row = [caller.name, name, JSON.stringify(query)];
+  const inserted = db.run("INSERT OR IGNORE INTO epcis_queries VALUES (?, ?, ?)", row);
+  if (inserted === 0) {
     throw new HttpError(409, "QUERY_EXISTS", `The query ${name} exists. Delete it, or choose another name.`);
   }
+
   call.reply.code(201).header("location", `${call.baseUrl}/epcis/queries/${name}`);
   return { name, query };
 }

@@ -22,16 +22,19 @@ export class Paging {
     if (new Set(query.keys()).size < query.size) {
       throw new HttpError(400, "QUERY_INVALID", "A query parameter is repeated. Separate its values with |.");
     }
+
     const perPage = query.get("perPage") ?? `${PER_PAGE_DEFAULT}`;
     if (!/^[1-9]\d*$/.test(perPage)) {
       throw new HttpError(400, "QUERY_INVALID", "perPage must be a positive integer.");
     }
+
     this.call = call;
     this.url = `${baseUrl}${new URL(request.url, baseUrl).pathname}`;
     this.perPage = Math.min(Number(perPage), PER_PAGE_MAX);
     this.parameters = [...query]
       .filter(([name]) => name !== "perPage" && name !== "nextPageToken")
       .map(([name, value]) => [name, value.split("|")]);
+
     const token = query.get("nextPageToken");
     this.position =
       token === null ? undefined : Buffer.from(token.slice(CHECKSUM_CHARS), "base64url").toString();

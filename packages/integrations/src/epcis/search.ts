@@ -94,20 +94,28 @@ function checkEventCount(db: Sqlite, [sql, parameters]: Condition, max: number):
   throw new HttpError(413, "QUERY_TOO_LARGE", detail, "epcisException:QueryTooLargeException");
 }
 
+/**
+ * Returns one page of the events that match a query. The first page fixes the highest `seq`, so later pages
+ * leave out events that have arrived since. One key more than a page is selected, to learn whether another
+ * page follows.
+ */
 export function searchEvents(db: Sqlite, query: EpcisQuery, perPage: number, after?: Position): Page {
   const snapshot = after?.snapshot ?? Number(db.get("SELECT max(seq) AS seq FROM epcis_events")?.["seq"]);
   const selection = selectionOf(query, snapshot, after);
   if (after === undefined && query.maxEventCount !== undefined) {
     checkEventCount(db, selection, query.maxEventCount);
   }
+
   const returned = after?.returned ?? 0;
   const left = Math.max(0, (query.eventCountLimit ?? Number.POSITIVE_INFINITY) - returned);
   const keys = db.all(selection[0], [...selection[1], Math.min(perPage + 1, left)]);
+
   const events: FoundEvent[] = [];
   let chars = 0;
   let last = after;
   for (const key of keys) {
     if (events.length === perPage || chars > PAGE_CHARS_MAX) return { events, next: last };
+
     const seq = Number(key["seq"]);
     const { json, partner, file } = db.get("SELECT * FROM epcis_events WHERE seq = ?", [seq]) ?? {};
     const capture = typeof partner === "string" ? { partner, file: String(file) } : undefined;

@@ -67,9 +67,11 @@ export async function addTransaction(
 ): Promise<void> {
   const transaction = decodeTransaction(ENVELOPE, portableHasher, bytes);
   assert(!isRejection(transaction), "a step must hold a transaction");
+
   const key = await requireActiveKey(sql, caller);
   const cost = key.limit && costOf(transaction);
   if (key.limit !== undefined && cost !== undefined) await requireWithin(sql, caller, key.limit, cost);
+
   const txid = bytesToHex(transaction.txid);
   const validUntilMs = Number(transaction.validUntil / MILLISECOND);
   const values = [txid, request, caller, validUntilMs, cost?.currency, cost?.amount, bytes];

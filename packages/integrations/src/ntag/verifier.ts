@@ -141,10 +141,12 @@ export class TapVerifier {
     const { client } = this.server;
     const { requester, purpose } = tap;
     if (requester === undefined && purpose.kind === "check" && includes(verifiers, by)) return;
+
     const isNamed = requester !== undefined && equalBytes(requester.participant, by);
     const record = isNamed ? await client.get(participants, by) : undefined;
     const mayAct = record !== undefined && (isCustomer(record) || record.status === "UNVERIFIED");
     if (mayAct && isTapSignedBy(client.chainId, seal, tap, record.key)) return;
+
     throw new HttpError(
       403,
       "REQUESTER_UNPROVEN",
@@ -175,14 +177,17 @@ export class TapVerifier {
     const { client } = this.server;
     const { seal, counter, isTampered: tampered } = tap;
     const { salt, purpose } = request;
+
     // This is not a task, because a tap must not be resumed after a restart: its client has gone.
     const transaction = await buildTransaction({ chainId: client.chainId, signer: await client.signer() }, [
       op("seal.attest", { seal, height, salt, purpose, by, counter, tampered }),
     ]);
+
     const limits = { timeoutMs: SUBMIT_TIMEOUT_MS, signal: client.signal };
     const { kind, code, title } = await this.submitter.submit(transaction, limits);
     if (kind === "ok") return { kind: "attested", transaction: transaction.bytes };
     if (code === "COUNTER_STALE") return { kind: "replayed" };
+
     this.server.log.warn(`ntag: the ledger refused the attestation of ${idToText("seal", seal)} (${code})`);
     const advice =
       purpose.kind === "activate"

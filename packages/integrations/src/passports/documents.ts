@@ -99,6 +99,7 @@ export class PassportDocuments {
     if ((await this.roleFor(client, unit)) === undefined) {
       throw notFound("This server issues passports only for units that its organisation made or designed.");
     }
+
     const { trusted, crypto } = client.options;
     const { publicUrl, endorsement } = this.server.settings;
     const issuer = { did: this.config.did, baseUrl: publicUrl, endorsement };
@@ -106,6 +107,7 @@ export class PassportDocuments {
       const proof = await exportPassport(client.api, trusted, { unit }, crypto);
       return await issueCredential({ proof, trusted, crypto, ...issuer }, await this.server.client.signer());
     });
+
     reply.type(CREDENTIAL_MEDIA_TYPE);
     return jwt;
   }

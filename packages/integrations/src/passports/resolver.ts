@@ -128,12 +128,14 @@ export class Resolver {
       accept: request.headers.accept,
       acceptLanguage: request.headers["accept-language"],
     };
+
     const linksetLink = `<${uri}${uri.includes("?") ? "&" : "?"}linkType=linkset>; rel="linkset"; type="${LINKSET_MEDIA_TYPE}"`;
     reply.headers({ link: linksetLink, vary: "accept, accept-language" });
     if (wantsLinkset(wanted)) {
       reply.type(LINKSET_MEDIA_TYPE).header("link", `${linksetLink}, ${JSON_LD_LINK}`);
       return linksetJson(contexts);
     }
+
     const target = chooseLink(contexts, wanted);
     if (target !== undefined) return redirect(call, target.href);
     throw new HttpError(404, "LINK_TYPE_NOT_FOUND", "There is no link of this type. See ?linkType=linkset.");

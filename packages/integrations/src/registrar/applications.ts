@@ -202,8 +202,10 @@ export class Applications {
       this.registrar.server.client.submit("participant.admit", name, () =>
         op("participant.admit", { key, proof: details.proof, digest, country, recoveryCode }),
       );
+
     const running = this.admitting.get(name) ?? submit().finally(() => this.admitting.delete(name));
     this.admitting.set(name, running);
+
     await running.catch((error: unknown) => {
       const code = error instanceof TransactionError ? error.code : undefined;
       // This key can never be admitted, and would block the applications after it.

@@ -132,6 +132,7 @@ export const registrar: Integration = {
       await requireOwnRole(server.client, "registrar");
       // A server on the internet must not hold a key that can verify participants, grant roles or start recoveries.
       await requireSessionFor(server, "participant.admit");
+
       const name = await participantName(server.client, server.organisation);
       const mailer = await smtpMailer(settings.smtp);
       const people = new People(serverSettings.dataDirectory);
@@ -140,11 +141,13 @@ export const registrar: Integration = {
       const passkeys = new Passkeys(people, settings.origins);
       const parts = { server, settings, people, codes, passkeys, mailer };
       const applications = new Applications(parts);
+
       addSignUpRoutes(parts, applications, name);
       addReviewRoutes(parts, applications);
       addPasskeyRoutes(parts);
       addPersonalDataRoutes(parts);
       addRecoveryRoutes(parts);
+
       const notifications = new Notifications(people.db, mailer, `${settings.origins[0]}`);
       server.background("notifications", (signal) => sendNotifications(server, notifications, signal));
       server.background("applications", (signal) => maintain(parts, applications, signal));

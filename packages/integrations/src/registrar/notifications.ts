@@ -86,7 +86,9 @@ export class Notifications {
     return rows.flatMap(({ account }) => (account instanceof Uint8Array ? [toId("acct", account)] : []));
   }
 
-  /** Undefined for a person who has been erased. */
+  /**
+   * A person's notification state, which is created on first use. Undefined if the person has been erased.
+   */
   private row(account: Id<"acct">) {
     this.db.run(
       "INSERT OR IGNORE INTO notifications (account) SELECT account FROM people WHERE account = ?",

@@ -102,6 +102,8 @@ export class Passkeys {
       .toString("hex")
       .match(new RegExp(`.{${2 * CHALLENGE_BYTES}}`, "g"));
     const own = parts?.find((it) => (this.challenges.get(it) ?? Number.NEGATIVE_INFINITY) >= nowMs);
-    return own !== undefined && this.challenges.delete(own);
+    if (own === undefined) return false;
+
+    return this.challenges.delete(own);
   }
 }

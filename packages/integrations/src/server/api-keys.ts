@@ -55,7 +55,7 @@ function keyOf({ name, scopes, created, capture_quota, spending_limit }: Row): A
   };
 }
 
-/** Undefined if the key was revoked. */
+/** Finds the API key with this name. Undefined if it was revoked. */
 export async function activeKey(sql: Sql, name: string): Promise<ApiKey | undefined> {
   const [row] = await sql.query(`${SELECT_ACTIVE} AND name = ?`, [name]);
   return row && keyOf(row);
@@ -82,6 +82,7 @@ export class ApiKeys {
         "Use up to 64 lowercase letters, digits, hyphens and underscores.",
       );
     }
+
     const secret = PREFIX + randomBytes(SECRET_BYTES).toString("hex");
     const scopeList = [...new Set(scopes)].join(" ");
     const created = new Date().toISOString();
@@ -90,6 +91,7 @@ export class ApiKeys {
       [name, digestOf(secret), scopeList, created, captureQuotaBytes, JSON.stringify(limit)],
     );
     if (added.length === 1) return secret;
+
     throw new InputError(
       `the API key name ${name} is taken`,
       "Choose another name. The name of a revoked key cannot be used again.",

@@ -99,13 +99,16 @@ export class EventLog {
         "SELECT seq, height, position, received_ms FROM ledger_events WHERE seq <= ? ORDER BY seq LIMIT ?",
         [seqMax, limit],
       );
+
       const firstKept = oldest.findIndex((it) => Number(it["received_ms"]) >= beforeMs);
       const last = (firstKept < 0 ? oldest : oldest.slice(0, firstKept)).at(-1);
       if (last === undefined) return 0;
+
       const seq = Number(last["seq"]);
       this.db.run("DELETE FROM last_pruned_event");
       this.db.run("INSERT INTO last_pruned_event VALUES (?, ?, ?)", [seq, ...positionOf(cursorOf(last))]);
       const count = this.db.run("DELETE FROM ledger_events WHERE seq <= ?", [seq]);
+
       for (const reader of this.readers) reader.onPruned?.(cursorOf(last));
       return count;
     });

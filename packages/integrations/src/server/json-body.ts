@@ -1,7 +1,7 @@
 import { fromJson, isRejection, type Json, type Schema } from "@touchmark/core";
 import { HttpError } from "./http-error.ts";
 
-/** Undefined if the body is not JSON. */
+/** Parses a request body. Undefined if it is not JSON. */
 export function parseJson(body: Uint8Array): Json | undefined {
   try {
     return JSON.parse(new TextDecoder().decode(body));

@@ -63,17 +63,19 @@ function claimDatabase(db: Database, owner: string, start: string, directory: st
   );
 }
 
-async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
+async function createClients(options: TaskClientOptions, signal: AbortSignal) {
   const { apis, trusted, crypto } = options;
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(
     ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key }, fetch: fetchInTurn }),
   );
+
   const base = { ...options, apis: signedIn, key, signal, preview: false };
   const authority = await requireDelegatedKey(new TaskClient(base));
   const clientWith = (more: Partial<TaskClientOptions>) =>
     new TaskClient({ ...base, for: authority.company, ...more });
+
   const anonymous = new TaskClient({
     apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs, fetch: fetchInTurn })),
     trusted,
@@ -142,13 +144,20 @@ export async function startServer(
     await shared.define(RUN_ENTRIES_TABLE);
     const keys = await ApiKeys.open(shared);
     const store = sharedRunStore(shared);
-    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal);
+    const { client, clientWith, anonymous } = await createClients({ ...options, store }, background.signal);
     const organisation = await client.me();
     const { header } = await client.light.readHead();
     const http = new HttpServer({ settings, keys, log, anonymous, organisation: client });
     cleanups.push(() => http.close());
     const context: ServerContext = {
-      ...{ settings, shared, keys, db, log, organisation, client, clientWith },
+      settings,
+      shared,
+      keys,
+      db,
+      log,
+      organisation,
+      client,
+      clientWith,
       events: new EventLog(db),
       route: (route) => http.add(route),
       routes: http.routes,

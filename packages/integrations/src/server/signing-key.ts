@@ -27,10 +27,12 @@ async function findAuthority(client: TaskClient): Promise<Authority | undefined>
       "NOT_PERMITTED",
     );
   }
+
   if (use?.kind !== "device") {
     const session = await sessionOfKey(client, key);
     return session === undefined || session.status === "ended" ? undefined : { until: session.record.until };
   }
+
   const account = await client.get(managedAccounts, use.id);
   const device = account?.devices.find((it) => equalBytes(it.key, key));
   const member = account && (await staffMember(client, account.company, use.id));

@@ -246,7 +246,11 @@ export class Accounts {
   }
 
   private async submit(ops: readonly Op[], skipsPreview = false) {
-    const send = () => this.client.submit("sign-on", this.submissions++, () => ops, { skipsPreview });
+    const send = () => {
+      const submission = this.submissions++;
+      return this.client.submit("sign-on", submission, () => ops, { skipsPreview });
+    };
+
     try {
       return await send().catch(async (error: unknown) => {
         if (!(error instanceof TransactionError && error.code === "DAILY_BUDGET")) throw error;

@@ -76,6 +76,7 @@ export class Provider {
         "This sign-in was not started in this browser. Sign in again.",
       );
     }
+
     const tokens = await this.grant((config) => oidc.authorizationCodeGrant(config, url, checks));
     if (tokens === undefined) {
       throw new HttpError(
@@ -84,13 +85,17 @@ export class Provider {
         "Your company's directory refused the sign-in, or it has expired. Sign in again.",
       );
     }
+
     const refreshToken =
       tokens.refresh_token ??
       this.fail("it sent no refresh token. Allow them for the client, or add offline_access to `scopes`");
     return { ...(await this.identityOf(tokens)), refreshToken };
   }
 
-  /** Undefined if the provider no longer accepts the user. `save` comes first, because the old token may be spent. */
+  /**
+   * Redeems a refresh token for the user's current identity. Undefined if the provider no longer accepts the
+   * user. `save` comes first, because the old token may be spent.
+   */
   async confirm(refreshToken: string, save: (next: string) => Promise<void>): Promise<Identity | undefined> {
     const tokens = await this.grant((config) => oidc.refreshTokenGrant(config, refreshToken));
     if (tokens === undefined) return undefined;
@@ -113,9 +118,8 @@ export class Provider {
   }
 
   private async grant(request: (config: oidc.Configuration) => Promise<Tokens>): Promise<Tokens | undefined> {
-    return await request(await this.configuration()).catch((error) =>
-      isRefusal(error) ? undefined : this.fail(error),
-    );
+    const config = await this.configuration();
+    return await request(config).catch((error) => (isRefusal(error) ? undefined : this.fail(error)));
   }
 
   /** Some providers put the groups in the ID token, and others only in the user info. */

@@ -86,17 +86,20 @@ async function renew(signOn: SignOn, key: Uint8Array, call: Call): Promise<Signe
     await endDevice(signOn, key);
     throw new HttpError(403, SIGN_ON_ENDED, reason);
   };
+
   const { subject } = (await store.device(key)) ?? (await end(SIGNED_OUT));
   return await store.withPerson(subject, "renewal", async (account) => {
     call.liftLimits();
     // Another request may have replaced the token before this one got the lock.
     const device = await store.device(key);
     if (device === undefined || account === undefined) return await end(SIGNED_OUT);
+
     const wanted = { key, until: accounts.accessEnd() };
     const person = await provider.confirm(device.refreshToken, (next) => store.saveToken(key, next));
     if (person === undefined || accounts.personOf(person.subject) !== subject) {
       return await end("Your company's directory has ended your session. Sign in again.");
     }
+
     const terms = accounts.termsOf(person.groups) ?? (await end(NO_GROUP));
     const until = (await accounts.renew(account, terms, wanted)) ?? (await end(SIGNED_OUT));
     return { account, name: person.name, roles: terms.roles, until };
@@ -104,7 +107,7 @@ async function renew(signOn: SignOn, key: Uint8Array, call: Call): Promise<Signe
 }
 
 /** The participant whose current key or reading session this is. */
-async function readerOf(
+async function findReader(
   server: ServerContext,
   key: Uint8Array,
   proof: SessionProof | undefined,
@@ -122,7 +125,7 @@ async function isColleague(
   key: Uint8Array,
   proof: SessionProof | undefined,
 ): Promise<boolean> {
-  const reader = await readerOf(signOn, key, proof);
+  const reader = await findReader(signOn, key, proof);
   if (reader === undefined) return false;
   return equalBytes(reader, signOn.organisation) || (await signOn.accounts.member(reader)) !== undefined;
 }

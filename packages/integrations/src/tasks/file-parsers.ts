@@ -9,7 +9,7 @@ const FILE_LIMITS: JobLimits = { cpuSecondsMax: 60, memoryMiBMax: 1_280 };
 
 export type ParsersOf = (caller: string) => Pick<TaskClientOptions, "readModel" | "parsers">;
 
-async function bytesOf({ name, source }: FileInput) {
+async function loadFile({ name, source }: FileInput) {
   return { name, bytes: await readAllBytes(source.stream(0)) };
 }
 
@@ -22,9 +22,9 @@ export function filePool(signal: AbortSignal): FilePool {
 
 export function workerParsers(pool: FilePool): ParsersOf {
   return (caller) => ({
-    readModel: async (file) => pool.run(caller, "readModel", await bytesOf(file)),
+    readModel: async (file) => pool.run(caller, "readModel", await loadFile(file)),
     parsers: {
-      readQif: async (file, units) => pool.run(caller, "readQif", await bytesOf(file), units),
+      readQif: async (file, units) => pool.run(caller, "readQif", await loadFile(file), units),
       renderThumbnail: (mesh) => pool.run(caller, "renderThumbnail", mesh),
     },
   });

@@ -172,6 +172,7 @@ function formatOf(
     return { ...INTEGER, read: (json, path) => `${Number(INTEGER.read(json, path)) / BPS_PER_PERCENT}%` };
   }
   if (control.kind !== "choice") return text(TEXT_CHARACTERS_MAX);
+
   const choices: readonly unknown[] = control.choices;
   if (["yes,no", "true,false"].includes(choices.join())) {
     return { ...FLAG, read: (json, path) => `${choices[FLAG.read(json, path) ? 0 : 1]}` };

@@ -76,7 +76,9 @@ export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "han
       .filter((it) => it.localReason === undefined)
       .map((it) => taskRoute(domain.name, it)),
   );
-  return [...(await Promise.all(writes)).flat(), ...(await servedReads("", filePool(AbortSignal.abort())))];
+  const writeRoutes = await Promise.all(writes);
+  const readRoutes = await servedReads("", filePool(AbortSignal.abort()));
+  return [...writeRoutes.flat(), ...readRoutes];
 }
 
 function refuseRead(): Promise<never> {

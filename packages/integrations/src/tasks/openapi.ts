@@ -63,6 +63,7 @@ function describe(operation: Omit<Operation, "handle">, disabled: readonly strin
 function withReferences(value: unknown, schemas: Map<string, unknown>): unknown {
   if (Array.isArray(value)) return value.map((it) => withReferences(it, schemas));
   if (typeof value !== "object" || value === null) return value;
+
   const copy = Object.fromEntries(
     Object.entries(value).map(([key, it]) => [key, withReferences(it, schemas)]),
   );
@@ -71,6 +72,7 @@ function withReferences(value: unknown, schemas: Map<string, unknown>): unknown 
   if (schema["type"] === "integer" && Number(schema["maximum"]) >= 2 ** 31) {
     return { ...copy, format: "int64" };
   }
+
   if (typeof title !== "string") return copy;
   assert(isDeepStrictEqual(schemas.get(title) ?? schema, schema), `two schemas are named ${title}`);
   schemas.set(title, schema);

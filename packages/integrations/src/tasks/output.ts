@@ -67,7 +67,7 @@ async function linked<K, V>(context: Context, space: Keyspace<K, V>, id: unknown
   return await once(context, id, () => context.client.get(space, key).catch(ignoreDenial));
 }
 
-async function decimalsOf(context: Context): Promise<number> {
+async function readDecimals(context: Context): Promise<number> {
   const code = must(context.currency, "the amount's currency");
   return (await once(context, code, () => purchaseCurrency(context.client, code))).decimals;
 }
@@ -86,7 +86,8 @@ const MONEY: Output = {
     ...TEXT,
     description: "A decimal amount. Absent if the record that names its currency is unreadable.",
   },
-  write: async (json, context) => context.currency && formatDecimal(Number(json), await decimalsOf(context)),
+  write: async (json, context) =>
+    context.currency && formatDecimal(Number(json), await readDecimals(context)),
 };
 
 const QUANTITY: Output = {
@@ -99,7 +100,7 @@ const DIGITS: Output = { schema: TEXT, write: (json) => `${json}` };
 
 async function decimalPrice(price: UnitPrice, context: Context): Promise<string> {
   const { amount, per } = grossPrice(price);
-  return quotient(amount * scaleOf(context), per * 10n ** BigInt(await decimalsOf(context)));
+  return quotient(amount * scaleOf(context), per * 10n ** BigInt(await readDecimals(context)));
 }
 
 const PRICE: Output = {
@@ -153,6 +154,11 @@ function fieldOutput(name: string, shape: Shape, title: string, hasCurrency: boo
   return isDigits ? DIGITS : usual;
 }
 
+/**
+ * Builds the JSON schema of a record and the function that writes it, both from the same list of fields. An
+ * amount or a quantity lacks its currency or unit, so `write` finds them in the record, a linked record or
+ * the enclosing one, and passes them down to the fields.
+ */
 function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
   const isCurrency = fields["id"] === currencyCode.shape;
   const linksCurrency = CURRENCY_LINKS.some(([field]) => fields[field]?.kind === "id");
@@ -189,7 +195,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
   const write = async (json: Untyped, outer: Context) => {
     const version = await linked(outer, designVersions, json["version"]);
     const ownUnit = present(fields["unit"])?.kind === "text" ? json["unit"]?.toString() : undefined;
-    const unit = ownUnit ?? (hasQuantity ? await unitOf(json, outer) : outer.unit);
+    const unit = ownUnit ?? (hasQuantity ? await findBaseUnit(json, outer) : outer.unit);
     const currency = await currencyOf(json, outer);
 
     const written: Record<string, unknown> = {};
@@ -212,7 +218,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
 }
 
 /** The base unit of an object's quantities. */
-async function unitOf(json: Untyped, outer: Context): Promise<string | undefined> {
+async function findBaseUnit(json: Untyped, outer: Context): Promise<string | undefined> {
   const version = await linked(outer, designVersions, json["version"]);
   if (version !== undefined) return unitOfVersion(version);
   return outer.unit ?? (await linked(outer, publicLots, json["lot"]))?.unit;
@@ -259,6 +265,7 @@ export function outputOf(shape: Shape, title: string, hasCurrency = false): Outp
   if (shape === Amount.schema.shape && hasCurrency) return MONEY;
   if (shape === unitPrice.shape && hasCurrency) return PRICE;
   if (isQuantity(shape)) return QUANTITY;
+
   if (shape.kind === "optional") return outputOf(shape.of, title, hasCurrency);
   if (shape.kind === "tuple") return tupleOutput(shape.fields, title, hasCurrency);
   if (shape.kind === "variant") return variantOutput(shape.kinds, title, hasCurrency);
@@ -266,6 +273,7 @@ export function outputOf(shape: Shape, title: string, hasCurrency = false): Outp
     return { schema: TIME, write: (json) => new Date(Number(BigInt(`${json}`) / MILLISECOND)).toISOString() };
   }
   if (shape.kind !== "list") return { schema: scalarSchema(shape), write: (json) => json };
+
   const item = outputOf(shape.of, title, hasCurrency);
   return {
     schema: arrayOf(item.schema),
@@ -300,7 +308,7 @@ export function writeOutputs(client: TaskClient, outputs: Outputs, data: unknown
       money: (amount, currency) => async () =>
         formatDecimal(
           amount,
-          typeof currency === "string" ? await decimalsOf({ ...context, currency }) : currency.decimals,
+          typeof currency === "string" ? await readDecimals({ ...context, currency }) : currency.decimals,
         ),
       ledger: (json, shape, currency) => () =>
         outputOf(shape, "", currency !== undefined).write(json, { ...context, currency }),

@@ -85,7 +85,10 @@ function restricted(client: TaskClient): TaskClientOptions {
   return {
     ...client.options,
     // The computer that runs the server may have other keys, including the company's.
-    ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
+    localKey: undefined,
+    clientOn: undefined,
+    chips: undefined,
+    alias: undefined,
     checkFileType,
     async externalSender(ops, isLast) {
       if (!needsCompanyKey(ops)) return undefined;
@@ -101,7 +104,7 @@ function restricted(client: TaskClient): TaskClientOptions {
   };
 }
 
-async function entriesOf(uploads: TaskFiles["uploads"], { task, caller, body }: TaskCall) {
+async function readEntries(uploads: TaskFiles["uploads"], { task, caller, body }: TaskCall) {
   const entries: Record<string, Entry[]> = {};
   let bytes = 0;
   for (const [key, values] of Object.entries(inputOf(task).read(body, ""))) {
@@ -112,7 +115,9 @@ async function entriesOf(uploads: TaskFiles["uploads"], { task, caller, body }: 
         bytes += content.length;
         requireUploadSize(bytes);
         entries[key].push({ name, source: bytesSource(content) });
-      } else entries[key].push(value);
+      } else {
+        entries[key].push(value);
+      }
     }
   }
   return entries;
@@ -166,7 +171,7 @@ export function resultSchema(task: AnyTask): JsonSchema {
 
 /** The response has `unsigned` if the task stopped at a step for the company's key. */
 export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFiles, call: TaskCall) {
-  const { [ACCEPT_TERMS]: digests, ...entries } = await entriesOf(uploads, call);
+  const { [ACCEPT_TERMS]: digests, ...entries } = await readEntries(uploads, call);
   const accepted = digests?.find((it) => typeof it === "string");
 
   let terms: string | undefined;

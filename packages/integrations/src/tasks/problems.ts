@@ -32,7 +32,7 @@ function fieldOf(error: Error, input: unknown): string | undefined {
   return quoted.length === 1 ? quoted[0]?.path : field;
 }
 
-/** Undefined for an internal error. */
+/** Converts a task's error to an HTTP error. Undefined for an internal error. */
 export function taskProblem(error: unknown, input: unknown): HttpError | undefined {
   if (error instanceof ApiError && [400, 410, 413, 422].includes(error.status)) {
     return new HttpError(error.status, error.code, error.message);
@@ -40,10 +40,12 @@ export function taskProblem(error: unknown, input: unknown): HttpError | undefin
   if (error instanceof ApiError && error.status === 429) {
     return new HttpError(429, "RATE_LIMITED", "The node limits this server's requests. Try again shortly.");
   }
+
   const isInvalidValue = error instanceof ClientError && INVALID_VALUE_CODES.includes(error.code);
   if (!(isInvalidValue || error instanceof InputError || error instanceof TransactionError)) {
     return toHttpError(error);
   }
+
   const code = isInvalidValue || error.code === "USAGE" ? INPUT_INVALID : error.code;
   const detail = `${error.message}. ${error.advice}`.trim();
   return new HttpError(STATUSES.get(code) ?? 422, code, detail).about(fieldOf(error, input));

@@ -87,16 +87,18 @@ function hasIds(entity: Entity): entity is Entity<Id<IdKind>> {
   return entity.idKind !== undefined;
 }
 
-async function keyOf(client: TaskClient, entity: Entity, reference: string): Promise<unknown> {
+async function resolveKey(client: TaskClient, entity: Entity, reference: string): Promise<unknown> {
   const kind = entity.idKind;
   return kind ? await resolveReference(client, kind, reference) : (await client.currency(reference)).code;
 }
 
-async function nameOf(client: TaskClient, text: string): Promise<string | undefined> {
+async function lookUpName(client: TaskClient, text: string): Promise<string | undefined> {
+  // In Bech32m, a "1" separates the prefix, which names the kind, from the data.
   const kind = text.slice(0, text.indexOf("1"));
   const entity = entityOfKind(kind);
   const id = entity && hasIds(entity) ? fromJson(entity.key, text) : undefined;
   if (entity === undefined || id === undefined || isRejection(id)) return undefined;
+
   if (kind === "acct") return await participantName(client, toId("acct", id));
   // A lot of another company is private, but its batch number can still be readable.
   return await recordName(client, kind, id, await client.get(entity, id).catch(ignoreDenial));
@@ -134,12 +136,12 @@ function recordOperation(domain: string, entity: Entity): Operation {
     query: {},
     response: { ...schema, properties: { ...Object(schema["properties"]), ...added } },
     async handle({ client, param }) {
-      const id = await keyOf(client, entity, param("reference"));
+      const id = await resolveKey(client, entity, param("reference"));
       const { record, lockedFiles } = await readRecord(client, entity, id);
       const json = toJson(item, { id, record });
       const names: Record<string, string | undefined> = {};
-      for (const it of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX)) {
-        names[it] = await nameOf(client, it).catch(ignoreDenial);
+      for (const idText of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX)) {
+        names[idText] = await lookUpName(client, idText).catch(ignoreDenial);
       }
       return { ...Object(await write(json, { client, reads: new Map() })), names, lockedFiles };
     },

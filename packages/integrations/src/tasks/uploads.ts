@@ -43,6 +43,7 @@ export class Uploads {
   async add(caller: string, name: string, content: Uint8Array) {
     const id = createHash("sha256").update(`${name}\n`).update(content).digest("hex");
     const size = content.length;
+
     await this.db.query("DELETE FROM uploads WHERE expires < ?", [Date.now()]);
     const others = await this.db.query("SELECT size FROM uploads WHERE caller = ? AND id <> ?", [caller, id]);
     const total = others.reduce((sum, it) => sum + numberIn(it, "size"), size);
@@ -53,6 +54,7 @@ export class Uploads {
         `An API key can store ${STORED_FILES_MAX} files and ${STORED_BYTES_MAX} bytes. Files expire after ${RETENTION_DAYS} days.`,
       );
     }
+
     await this.db.query(
       "INSERT INTO uploads VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (caller, id) DO UPDATE SET expires = excluded.expires",
       [caller, id, name, size, Date.now() + RETENTION_DAYS * DAY_MS, content],

@@ -89,6 +89,7 @@ async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEv
     store.advance(webhook, event.cursor, 0);
     return true;
   }
+
   const message = messageOf(chainId, event, hidden === "job");
   if (!(await send(options, webhook, message, `event ${event.cursor}`, signal))) return false;
   store.advance(webhook, event.cursor, 1);

@@ -54,6 +54,7 @@ export class TargetPolicy {
     if (url.username !== "" || url.password !== "") {
       throw new InputError("the webhook URL has a user name or password", "Verify the signature instead.");
     }
+
     if (this.allowedOrigins.includes(url.origin)) return url;
     if (url.protocol !== "https:") throw notAllowed(`${url.origin} does not use HTTPS`);
     const literal = url.hostname.replace(/^\[(.*)\]$/, "$1");

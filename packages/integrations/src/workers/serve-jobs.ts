@@ -69,7 +69,7 @@ function expandsTooMuch(): JobOutcome {
   return { error: serializeError(tooComplex(`expands to more than ${formatSize(RESULT_BYTES_MAX)}`)) };
 }
 
-async function outcomeOf(jobs: object, request: JobRequest): Promise<JobOutcome> {
+async function runJob(jobs: object, request: JobRequest): Promise<JobOutcome> {
   try {
     const result = serialize(await invoke(jobs, request));
     return result.length > RESULT_BYTES_MAX ? expandsTooMuch() : { result };
@@ -93,7 +93,7 @@ export function serveJobs<T extends Jobs<T>>(jobs: T): void {
   const run = async (request: JobRequest) => {
     runningJob = request;
     watchdog.postMessage(process.cpuUsage());
-    const outcome = await outcomeOf(jobs, request);
+    const outcome = await runJob(jobs, request);
     watchdog.postMessage(undefined);
     runningJob = undefined;
     process.send?.({ ...outcome, residentBytes: process.memoryUsage.rss() } satisfies JobResponse);

@@ -55,6 +55,7 @@ export class ApiKeyStore {
     if (request.kind === "apiKeyList") {
       return { ok: true, items: keys.map((it) => ({ name: it.name, issuedAt: it.issuedAt })) };
     }
+
     const { name } = request;
     const exists = keys.some((it) => it.name === name);
     if (request.kind === "apiKeyRevoke") {
@@ -62,12 +63,14 @@ export class ApiKeyStore {
       this.save(keys.filter((it) => it.name !== name));
       return { ok: true };
     }
+
     if (exists) {
       return { ok: false, message: `An API key named ${name} already exists. Choose another name.` };
     }
     if (keys.length >= API_KEYS_MAX) {
       return { ok: false, message: `The node already has ${API_KEYS_MAX} API keys. Revoke one first.` };
     }
+
     const apiKey = `${API_KEY_PREFIX}${randomBytes(KEY_BYTES).toString("hex")}`;
     this.save([...keys, { name, digest: apiKeyDigest(apiKey), issuedAt: new Date().toISOString() }]);
     return { ok: true, apiKey };

@@ -37,7 +37,7 @@ export interface HeightRange {
   readonly to: Height;
 }
 
-/** Undefined if the range is empty. */
+/** The heights from `from` to `to`, inclusive. Undefined if there are none. */
 export function rangeOf(from: number, to: number): HeightRange | undefined {
   return from <= to ? { from: Height.of(from), to: Height.of(to) } : undefined;
 }
@@ -49,7 +49,7 @@ export interface BlockResults {
   readonly receipts: readonly Receipt[];
 }
 
-/** Undefined if a part is not stored. */
+/** Reads a block's outcome, ledger head and receipts. Undefined if the outcome or the head is not stored. */
 export function storedResults(blocks: StoppedChain["blocks"], height: Height): BlockResults | undefined {
   const outcome = blocks.outcome(height);
   const head = blocks.ledgerHead(height);
@@ -143,9 +143,11 @@ export class BlockChecker {
     const { height } = block;
     const results = storedResults(blocks, height);
     if (results === undefined) return "the execution outcome is missing";
+
     const encoded = this.headers.encode(results);
     const mismatch = this.checkOrder(block, bodies) ?? this.headers.check(block, results, encoded);
     this.headers.head = results.head;
+
     const digests = blocks.receiptDigests(height) ?? new Uint8Array();
     return (
       mismatch ??

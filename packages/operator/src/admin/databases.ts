@@ -167,7 +167,9 @@ export async function oldestRestartHeight({ wal }: HomePaths, chain: Chain): Pro
 /** N-402: checks the format and the files first, because LevelDB deletes a damaged log as it opens. */
 export async function readStoppedChain(path: string): Promise<ChainReader> {
   if (!existsSync(path)) throw new NodeError("STORE_EMPTY", { at: path });
-  await (await openSharedDatabase(path)).close();
+
+  const database = await openSharedDatabase(path);
+  await database.close();
   return await ChainReader.open(nodeLedger, path);
 }
 

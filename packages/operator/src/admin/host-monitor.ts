@@ -92,7 +92,8 @@ export class HostMonitor {
   }
 
   async renderMetrics(node?: TouchmarkNode): Promise<string> {
-    return ((await node?.renderMetrics()) ?? "") + (await this.metrics.toText());
+    const nodeMetrics = (await node?.renderMetrics()) ?? "";
+    return nodeMetrics + (await this.metrics.toText());
   }
 
   private diskGauge(name: string, help: string, read: (disk: DiskStatus) => number | undefined): void {

@@ -19,7 +19,7 @@ export function recordBackup(home: string, { time, height, path }: LastBackup): 
   writePrivateFile(homePaths(home).lastBackup, `${JSON.stringify(record)}\n`);
 }
 
-/** Undefined if the home has no readable record. */
+/** Reads the record of the home's latest backup. Undefined if it is missing or unreadable. */
 export function readLastBackup(home: string): LastBackup | undefined {
   try {
     const record: Record<string, unknown> = JSON.parse(readFileSync(homePaths(home).lastBackup, "utf8"));

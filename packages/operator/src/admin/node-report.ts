@@ -84,7 +84,7 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
   const dialling = peers
     .slice(0, DIAL_BACK_PEERS_MAX)
     .map(async (key) => ({ key, result: await requestDialBack(transport, key) }));
-  const [dialBacks, unfinal] = await Promise.all([Promise.all(dialling), unfinalResultsOf(node)]);
+  const [dialBacks, unfinal] = await Promise.all([Promise.all(dialling), compareUnfinalResults(node)]);
 
   const uid = process.getuid?.();
   const gid = process.getgid?.();
@@ -111,7 +111,7 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
   };
 }
 
-async function unfinalResultsOf(
+async function compareUnfinalResults(
   node: TouchmarkNode,
 ): Promise<Pick<NodeReport, "unfinalHeights" | "unfinalSince">> {
   const firstUnfinal = () => Height.of(node.status().finalHeight + 1);

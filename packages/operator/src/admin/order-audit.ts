@@ -215,9 +215,11 @@ class OrderAudit {
     const { chain, genesis } = start;
     this.start = start;
     this.reader = reader;
+
     const params: Params = defaultParams(genesis.validators.length);
     this.paths = new LanePaths(start);
     this.roster = new LaneRoster(rules, params, genesis.validators, genesis.settings);
+
     const setting = {
       limits: this.roster.params,
       rules: this.roster.rules.order,
@@ -225,6 +227,7 @@ class OrderAudit {
       hasher: chain.hasher,
     };
     this.engine = OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
+
     const committeeOf = () => this.roster.committee;
     this.verifier = new MessageVerifier(chain, committeeOf, nativeVerifier);
     this.last = { digest: genesis.digest, blockHash: genesis.digest };
@@ -403,6 +406,7 @@ class OrderAudit {
     const { height } = block;
     if (finality === undefined || finality.height < height) this.report("no certificate covers this height");
     if (finality?.height !== height) return;
+
     const { chain } = this.start;
     const next = this.roster.nextSet(outcome);
     const namesSet =
@@ -410,6 +414,7 @@ class OrderAudit {
     if (!namesSet) {
       this.report("the certificate does not name the next validator set, or not at the epoch's end");
     }
+
     const actual = { digest, blockHash: block.blockHash, stateRoot: outcome.stateRoot };
     for (const name of ["digest", "blockHash", "stateRoot"] as const) {
       if (!equalBytes(actual[name], finality[name])) {

@@ -34,11 +34,13 @@ export class Reloader {
       log.error("reload failed; keeping the previous settings", { error: this.failure });
       return { ok: false, message: `The node keeps its previous settings. ${this.failure}` };
     }
+
     const { home, changed, needsRestart } = plan;
     this.home = home;
     this.failure = undefined;
     log.setLevel(home.config["log.level"]);
     await this.apply();
+
     log.info("configuration reloaded", { changed: changed.join(", ") });
     const sentences = [`Reloaded. Changed: ${changed.join(", ") || "nothing"}.`];
     if (needsRestart.length > 0) {

@@ -118,7 +118,7 @@ export async function exportSnapshot(
       list: (of: Height) => fetchChunk({ kind: "lists", height, of: [of] }),
     };
 
-    const changes = (await setChangesOf(reader, to)).filter(({ finality }) => finality.height < height);
+    const changes = (await readSetChanges(reader, to)).filter(({ finality }) => finality.height < height);
     await writeSnapshotFile(start, to, { checkpoint, changes, state });
     return { snapshot: to, chainId: chain.chainId, height };
   } finally {
@@ -127,7 +127,7 @@ export async function exportSnapshot(
 }
 
 /** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
-async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
+async function readSetChanges(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
   const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
   if (changes === undefined) {
     throw invalidSnapshot(at, "this node does not have the validator set changes since genesis");
@@ -346,13 +346,16 @@ export class SnapshotFile implements StateChunks {
   private constructor(start: ChainGenesis, path: string, file: number) {
     this.path = path;
     this.file = file;
+
     const format = ANY_FORMAT.exec(new TextDecoder().decode(this.readEntry()))?.[1];
     if (format === undefined) throw invalidSnapshot(path, "not a snapshot file");
     const detail = formatMismatch(Number(format));
     if (detail !== undefined) throw new NodeError("FORMAT_UNSUPPORTED", { at: path, detail });
+
     const header = decode(fileHeader, this.readEntry());
     if (isRejection(header)) throw invalidSnapshot(path, "the header is corrupt");
     verifyHeader(start, header, path);
+
     const { finality, manifest, changes } = header;
     const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
     this.changes = changes;

@@ -42,10 +42,11 @@ export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): P
   const settings = { path: paths.index, url: config["index.url"], chainId: genesis.chainId };
   const isSqlite = dialectOf(settings) === "sqlite";
   if (!config["index.enabled"] || (isSqlite && !existsSync(paths.index))) return { status: "absent" };
+
   const store = openFileStore(fileSettingsOf({ paths, config, genesis }));
   const chain = await readStoppedChain(paths.chain);
   try {
-    const detail = await differenceOf(settings, chain, fileReaderOf(chain, store));
+    const detail = await findDifference(settings, chain, fileReaderOf(chain, store));
     if (detail === undefined) return { status: "matches" };
     if (!rebuild) return detail === UNUSABLE ? { status: "unusable" } : { status: "differs", detail };
     await rebuildIndex(settings, chain);
@@ -71,7 +72,7 @@ function withStatementErrors(sql: Sql): Sql {
   };
 }
 
-async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFile: ReadFile) {
+async function findDifference(settings: IndexSettings, chain: IndexedChain, readFile: ReadFile) {
   const { chainId } = settings;
   const path = `${settings.path}.expected`;
   removeSqliteFiles(path);

@@ -40,6 +40,7 @@ export function verifyStorage(chain: StoppedChain, to: Height): Difference | und
     for (const _ of source.entries(number)) reportProgress("Checking index entries", ++read);
     stored.set(number, read - before);
   }
+
   const lanes = new LaneHistory(source);
   try {
     for (let height = firstStoredHeight(source); height <= to; height = Height.of(height + 1)) {
@@ -50,6 +51,7 @@ export function verifyStorage(chain: StoppedChain, to: Height): Difference | und
   } finally {
     lanes.close();
   }
+
   const extra = [...COUNTED_INDEXES].find(([number]) => stored.get(number) !== 0);
   return extra && { height: to, detail: `the ${extra[1]} has entries that belong to no block. ${ADVICE}` };
 }
@@ -74,6 +76,7 @@ function checkBlock(chain: StoppedChain, height: Height, unmatched: Map<number, 
   const block = blocks.block(height);
   const outcome = blocks.outcome(height);
   if (extent === undefined || block === undefined || outcome === undefined) return "the block is missing";
+
   blocks.segments.readAll(extent);
   for (const { key, value = new Uint8Array() } of locationWrites(block, [...blocks.receipts(height)])) {
     const number = numberOfKey(key);

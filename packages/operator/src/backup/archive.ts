@@ -108,8 +108,10 @@ async function encryptTo(
   } else {
     for (const key of [...to.recipients, temporary.publicKey]) encrypter.addRecipient(recipientToText(key));
   }
+
   const file = createWriteStream(path, { flags: "wx", mode: OWNER_ONLY, flush: true });
-  await pipeline(Readable.from(await encrypter.encrypt(plain)), file);
+  const encrypted = await encrypter.encrypt(plain);
+  await pipeline(Readable.from(encrypted), file);
   return {
     identities: [temporary],
     passphrase: () => Promise.resolve("passphrase" in to ? to.passphrase : ""),

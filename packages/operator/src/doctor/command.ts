@@ -44,6 +44,7 @@ export function formatResults(results: readonly Result[], isVerbose: boolean): s
   const passed = isVerbose ? results.filter((it) => !("fix" in it)) : [];
   // Checks that could not run for the same reason share a line.
   const groups = [...Map.groupBy(problems, (it) => it.message).values()];
+
   const lines = [
     ...summary,
     ...passed.flatMap((it) => linesOf(it, it.check)),

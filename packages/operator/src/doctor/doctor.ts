@@ -111,7 +111,8 @@ async function runCheck(check: Check, subject: Subject): Promise<readonly Findin
 
 export async function diagnose(home: string, sources: Sources): Promise<readonly Result[]> {
   const problem = accessProblem(home);
-  return problem === undefined
-    ? await runChecks(await examine(home, sources))
-    : [{ check: "node", ...problem }];
+  if (problem !== undefined) return [{ check: "node", ...problem }];
+
+  const subject = await examine(home, sources);
+  return await runChecks(subject);
 }

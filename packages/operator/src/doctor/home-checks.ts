@@ -107,20 +107,26 @@ export const checkConfig: Check = async (subject) => {
   );
 };
 
-/** N-1063. */
+/**
+ * N-1063: checks that this installation can execute the home's ledger version, and that an upgraded home has
+ * its activation snapshot.
+ */
 export const checkProgram: Check = ({ paths, shell, env, node }) => {
   const first = readGenesis(nodeLedger, paths.genesis).ledgerVersion;
   const version = readHomeVersion(paths.home) ?? first;
   const previous = version < LEDGER_VERSION ? previousProgram("touchmark-node", env) : undefined;
   const home = `The home is at ledger version ${version}`;
+
   if (version !== LEDGER_VERSION - (previous === undefined ? 0 : 1)) {
     const message = `${home}, whose blocks this installation of version ${LEDGER_VERSION} cannot execute.`;
     const advice = `Install a release of version ${version}. A new node can instead wait for a peer's snapshot. See docs/guide/upgrading.md.`;
     const severity = node === undefined ? critical : warning;
     return [severity("OTHER_RELEASE_REQUIRED", message, fix(advice))];
   }
+
   const message = `${home}, which ${previous?.path ?? "this release"} runs.`;
   if (version === first || findActivationSnapshot(paths, version) !== undefined) return [ok(message)];
+
   const problem = `${message} It has no activation snapshot yet, which \`repair\` and \`rollback\` need.`;
   const advice =
     "Keep the node running, with disk space for a copy of the state. Its log says why an export fails.";
@@ -183,9 +189,10 @@ export const checkPermissions: Check = (subject) => {
     return critical("KEY_EXPOSED", message, fix("Restrict it to its owner.", chmod("600", path)));
   });
 
-  const [cert, key] = [settings?.["api.tls-cert"], settings?.["api.tls-key"]].map((it) =>
-    it ? resolve(paths.home, it) : undefined,
-  );
+  const inHome = (file: string | undefined) => (file ? resolve(paths.home, file) : undefined);
+  const cert = inHome(settings?.["api.tls-cert"]);
+  const key = inHome(settings?.["api.tls-key"]);
+
   const expose = (code: string, message: string, path: string) =>
     findings.push(warning(code, message, fix("Remove their access.", chmod("o-rwx", path))));
   if (key !== undefined && has(OTHERS)(key)) {

@@ -55,6 +55,7 @@ export const checkDisk = withSettings(
         `df -h ${shellQuote(dirname(path))}`,
         shell.withAccess(`du -h -d 2 ${shellQuote(path)}`),
       );
+
       if (isEssential && isBelow({ bytes, inodes }, resume)) return [critical("DISK_FULL", message, more)];
       if (isBelow({ bytes, inodes }, isEssential ? low : reserve)) {
         return [warning("DISK_LOW", message, more)];
@@ -96,14 +97,17 @@ export const checkFsync: Check = ({ paths, limits, shell }) => {
     fdatasyncSync(descriptor);
     return performance.now() - start;
   };
+
   let ms: number;
   try {
     ms = medianOf(Array.from({ length: FSYNC_SAMPLES }, time));
   } finally {
     closeSync(descriptor);
   }
+
   const message = `A synced write takes ${ms.toFixed(2)} ms.`;
   if (ms <= limits["doctor.fsync-ms"]) return [ok(message)];
+
   const advice = `Every vote waits for one. Move ${paths.data} to a local SSD that nothing else uses heavily, or accept the delay:`;
   const accept = shell.set("doctor.fsync-ms", `${Math.ceil(2 * ms)}`);
   return [
@@ -127,7 +131,10 @@ function clockSamples(overview: RunningNode["overview"]) {
   });
 }
 
-/** Undefined if no validator has answered a recent ping. */
+/**
+ * Compares the node's clock with the system clock and with the validators' clocks. Undefined if no validator
+ * has answered a recent ping.
+ */
 function compareClocks(
   { overview, report }: RunningNode,
   { limits, shell }: Subject,

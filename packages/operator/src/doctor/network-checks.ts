@@ -293,7 +293,9 @@ export const checkVersions = withNode(({ overview }, subject) => {
   return orOk(findings, `The node runs release ${status.version} and ledger version ${ledger.active}.`);
 });
 
-/** N-534. */
+/**
+ * N-534: checks that the file store works, that a validator replicates files, and that no file is overdue.
+ */
 export const checkFiles = withNode(({ files, overview }, { settings, shell }) => {
   if (files.failure !== undefined) {
     const advice = "Check the disk, or the files.s3 settings and credentials. This tries again:";
@@ -340,6 +342,7 @@ export const checkRecoveryKey = withNode(({ overview }, subject) => {
   const own = ownValidator(overview);
   if (own === undefined) return [skipped("A follower needs no recovery key.")];
   if (own.hasRecoveryKey) return [ok("The ledger has this validator's recovery key.")];
+
   const { settings, config, shell } = subject;
   const message = "recovery.key is set, but the key is not on the ledger yet.";
   if (settings?.["recovery.key"]) {
@@ -353,6 +356,7 @@ export const checkRecoveryKey = withNode(({ overview }, subject) => {
       ),
     ];
   }
+
   const isInFile = "recovery.key" in config && config["recovery.key"] !== "";
   return [
     isInFile ? warning("RECOVERY_KEY_PENDING", message, shell.andRestart("")) : newRecoveryKey(subject),

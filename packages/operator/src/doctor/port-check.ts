@@ -64,7 +64,7 @@ function reachabilityFix(settings: Settings, { shell }: Subject, addresses: read
   return fix(advice, shell.asRoot("nft list ruleset"));
 }
 
-/** N-532. */
+/** N-532: reports whether the peers that tried could open a new connection to this node. */
 function dialBackFindings(
   { report, overview }: RunningNode,
   settings: Settings,

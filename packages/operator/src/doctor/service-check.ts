@@ -3,7 +3,7 @@ import { type Check, NEEDS_NODE } from "./subject.ts";
 
 const DAY_MS = 86_400_000;
 
-/** N-660. */
+/** N-660: warns of each service thread that has restarted in the last 24 hours. */
 export const checkServices: Check = ({ restarts, shell, now }) => {
   if (restarts === undefined) return [NEEDS_NODE];
   const advice = fix(

@@ -66,7 +66,10 @@ export class Shell {
     );
   }
 
-  /** Empty if the node is no service, because its log is then its standard output. */
+  /**
+   * The command that shows the node's log. Empty if the node is no service, because its log is then its
+   * standard output.
+   */
   get log(): readonly string[] {
     return this.isService ? [this.asRoot("journalctl -u touchmark -n 50 --no-pager")] : [];
   }

@@ -21,11 +21,11 @@ function namesOf(settings: Settings): readonly string[] {
 }
 
 function renewal(settings: Settings, { shell, paths }: Subject, leaf: X509Certificate): Fix {
-  const [cert, key] = [settings["api.tls-cert"], settings["api.tls-key"]].map((it) =>
-    resolve(paths.home, it),
-  );
+  const cert = resolve(paths.home, settings["api.tls-cert"]);
+  const key = resolve(paths.home, settings["api.tls-key"]);
   const names = namesOf(settings).map((it) => `${isIP(it) === 0 ? "DNS" : "IP"}:${it}`);
   const wanted = names.join(",") || (leaf.subjectAltName ?? "DNS:localhost").replaceAll("IP Address:", "IP:");
+
   const request = `openssl req -new -key ${shellQuote(`${key}`)} -subj /CN=touchmark -addext ${shellQuote(`subjectAltName=${wanted}`)}`;
   const advice = `Send this request to your certificate authority, save the new certificate as ${cert}, and reload the node.`;
   return fix(advice, shell.withAccess(request));

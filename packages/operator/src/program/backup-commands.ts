@@ -69,7 +69,7 @@ async function identitiesIn(run: Run, path: string): Promise<readonly Encryption
   return keys;
 }
 
-async function decryptionOf(run: Run, { identity }: ReadFlags): Promise<Decryption> {
+async function loadDecryption(run: Run, { identity }: ReadFlags): Promise<Decryption> {
   return {
     identities: identity === undefined ? [] : await identitiesIn(run, identity),
     passphrase: () =>
@@ -112,7 +112,7 @@ export function addBackupCommands(run: Run, program: Command): void {
       // With --insecure-plain-keys, a passphrase only opens the backup.
       const passphrase = flags.insecurePlainKeys ? undefined : run.newPassphrase(flags);
       const options = { backup: flags.backup, sha256: flags.sha256, home: run.home, passphrase };
-      const restored = await restoreHome({ ...options, decryption: await decryptionOf(run, flags) });
+      const restored = await restoreHome({ ...options, decryption: await loadDecryption(run, flags) });
       run.print(restored, describeRestore(restored, run.flags.passphraseFile));
     });
 }
@@ -126,7 +126,7 @@ export function addTransferCommands(run: Run, recover: Command): void {
     .option("--snapshot <file>", "replay from this snapshot if early blocks have been pruned")
     .action(async (flags: ReadFlags & { readonly snapshot?: string }) => {
       const options = { home: run.home, backup: flags.backup, snapshot: flags.snapshot };
-      const height = await importBackup({ ...options, decryption: await decryptionOf(run, flags) });
+      const height = await importBackup({ ...options, decryption: await loadDecryption(run, flags) });
       const next = "Next, run `touchmark node recover quorum`.";
       run.print({ height }, `Imported and verified the blocks up to height ${height}. ${next}`);
     });

@@ -162,6 +162,7 @@ export class Supervisor {
     const { home, log, host } = this;
     const isRepeated = performance.now() - this.resumedAt < SHORT_RUN_MS;
     this.pauseMs = isRepeated ? Math.min(2 * this.pauseMs, PAUSE_MS.max) : PAUSE_MS.min;
+
     log.warn("paused until disk space is available; see docs/guide/runbook.md", { reason: cause });
     host.setPaused(true);
     const reason = () => host.disks.shortage("resume") ?? cause;
@@ -172,10 +173,12 @@ export class Supervisor {
       stop: () => this.stop(),
       reload: () => this.reloader.reload(),
     });
+
     await this.sleep(this.pauseMs);
     while (!this.isStopping && host.disks.shortage("resume") !== undefined) {
       await this.sleep(CHECK_INTERVAL_MS);
     }
+
     await close();
     this.resumedAt = performance.now();
     this.isResuming = true;

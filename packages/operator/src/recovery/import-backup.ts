@@ -68,11 +68,14 @@ async function keepOnlyCheckpoint(home: string, from: Height, certifiedTo: Heigh
 async function verifyCopy(copy: HomePaths, { backup, snapshot }: ImportOptions): Promise<Height> {
   const { home } = copy;
   // N-395: opening the chain executes any unflushed blocks, so that must happen before the verification.
-  await (await StoppedNode.open(copy, false, {})).close();
+  const node = await StoppedNode.open(copy, false, {});
+  await node.close();
+
   const summary = await verifyChain({ home, snapshot, checkSignatures: false });
   if (summary.difference !== undefined) {
     throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
   }
+
   const { from, certifiedTo } = summary;
   // Consensus trusts the outcomes after the checkpoint, and only execution confirms all of their fields.
   if (from === undefined) {
@@ -81,6 +84,7 @@ async function verifyCopy(copy: HomePaths, { backup, snapshot }: ImportOptions):
       backup,
     );
   }
+
   await keepOnlyCheckpoint(home, from, certifiedTo);
   if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot });
   return certifiedTo;

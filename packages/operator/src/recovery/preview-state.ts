@@ -34,6 +34,7 @@ export class PreviewState {
     const { start, store, verifier } = this.executor;
     loadRules(nodeLedger, this, store.path, block);
     requireSaltSource(start.chain, viewOf(this), block.height);
+
     this.engine ??= new Engine({
       ledger: manufacturingLedger,
       chain: { ...start.chain, verifier },
@@ -43,6 +44,7 @@ export class PreviewState {
       containsFaults: true,
     });
     const applied = this.engine.applyBlock(inputOf(block, bodies));
+
     this.hasRecoveryBlock = block.keyChanges !== undefined;
     if (!this.hasRecoveryBlock) {
       for (const write of applied.writes) this.writes.set(bytesToKey(write.key), write);

@@ -172,6 +172,11 @@ class RecoveryRun {
     return this.report;
   }
 
+  /**
+   * Takes this operator as far through the recovery as the known statements and votes allow. If a quorum has
+   * already precommitted, it follows that decision. Otherwise the old validator key is retired first, so that
+   * an operator never votes without a statement.
+   */
   async advance(): Promise<Outcome> {
     const { node, options, report } = this;
     const { key } = options;
@@ -259,8 +264,8 @@ class RecoveryRun {
   private update(committee = this.tally.committee): void {
     this.tally = this.tallyOf(committee);
     for (const directory of [this.local, this.shared]) {
-      for (const it of this.tally.operators.flatMap(({ statements }) => statements)) {
-        directory.addStatement(it);
+      for (const statement of this.tally.operators.flatMap(({ statements }) => statements)) {
+        directory.addStatement(statement);
       }
       for (const { ballot } of this.tally.votes) directory.addBallot(ballot);
     }
@@ -479,13 +484,19 @@ class RecoveryRun {
     };
   }
 
+  /**
+   * Votes for a preferred proposal that follows this replica's chain, or else for a new one, and installs the
+   * block once a quorum has precommitted it. The voter's state is saved before any vote is signed.
+   */
   private async vote({ operator, key }: Voter, replica: OfflineReplica): Promise<Outcome> {
     const { report, tally } = this;
     this.reportStatements(replica);
+
     const supported = tally.preferred.find((it) => equalBytes(it.parent, replica.next.parent));
     if (supported !== undefined && this.waitsForData(replica, [])) return undefined;
     const proposal = supported ?? this.propose(replica);
     if (proposal === undefined) return undefined;
+
     const { cut, body, manifest } = this.preview(replica, proposal);
     const round = View.of(tally.round);
     const { voter, phases } = castRecoveryVotes(tally.voter, operator.index, manifest, tally);
@@ -494,6 +505,7 @@ class RecoveryRun {
     if (phases.length > 0) {
       report.done.push(`Signed the ${phases.join(" and the ")} for the manifest in round ${round}.`);
     }
+
     const certificate = this.tally.certificateOf(body);
     if (certificate === undefined) return this.reportVotes(manifest, cut);
     return await this.install(replica, cut, certificate);

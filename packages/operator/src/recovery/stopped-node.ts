@@ -74,7 +74,7 @@ export function refused(detail: string, at = "recovery"): NodeError {
   return new NodeError("RECOVERY_REFUSED", { at, detail: detail.replace(/\.$/, "") });
 }
 
-/** Undefined unless the record is a certificate. */
+/** The epoch of the certificate in a record. Undefined if the record has none. */
 function certifiedEpochOf(record: WalEntry): number | undefined {
   if (record.kind === "finality") return record.finality.epoch;
   return record.kind === "certificate" || record.kind === "committed" ? record.certificate.epoch : undefined;
@@ -113,6 +113,7 @@ export class StoppedNode {
     this.wal = wal;
     this.start = readHomeGenesis(paths);
     this.params = { ...defaultParams(this.start.genesis.validators.length), ...options.params };
+
     // N-44: if a crash lost the archive before a checkpoint, the node must start from an earlier checkpoint.
     const { store } = executor;
     const isUnarchived = (height: Height) =>
@@ -120,6 +121,7 @@ export class StoppedNode {
     const usable = wal.records.filter(
       (it, i) => i === 0 || it.kind !== "checkpoint" || !isUnarchived(it.checkpoint.finality.height),
     );
+
     const { checkpoint, records } = startingPoint({ records: usable, stateHeight: this.height });
     this.checkpoint = checkpoint;
     this.entries = records;
@@ -189,7 +191,7 @@ export class StoppedNode {
     return { records, bodies };
   }
 
-  /** Empty if the height is not archived. */
+  /** The cut, certificate and batches of an archived height, as WAL records. Empty if it is not archived. */
   private archivedAt(height: Height): readonly WalEntry[] {
     const { store } = this.executor;
     const archived = store.block(height);
@@ -347,10 +349,12 @@ export class StoppedNode {
     const { wal } = this.paths;
     const { checkpoint } = this;
     const keepsRecords = existsSync(this.paths.signed);
+
     // The replay has selected the certificate of the manifest's parent, if that block has one.
     const isKept = (it: WalEntry) =>
       keepsRecords && (it.kind !== "finality" || it.finality.height < cut.height - 1);
     const bodies = [...this.verifiedData(replica).bodies, ...(keepsRecords ? this.wal.bodies.values() : [])];
+
     const records = [
       ...(checkpoint === undefined
         ? []
@@ -360,6 +364,7 @@ export class StoppedNode {
       { kind: "cut", epoch: manifest.epoch, cut } as const,
       { kind: "finality", finality: manifest } as const,
     ];
+
     for (const path of [`${wal}.new`, `${wal}.old`]) rmSync(path, { recursive: true, force: true });
     await createWal(`${wal}.new`, this.start.chain, records, bodies);
     if (existsSync(wal)) renameSync(wal, `${wal}.old`);

@@ -133,7 +133,7 @@ export class Tally {
     return preferredManifests(this.voter, this).flatMap((it) => this.proposal(it) ?? []);
   }
 
-  /** Undefined until a quorum has precommitted the body. */
+  /** Builds the body's finality certificate. Undefined until a quorum has precommitted the body. */
   certificateOf(body: FinalBody): FinalityCertificate | undefined {
     const manifest = this.fingerprintOf(body);
     const found = recoveryQuorums(this.votes, "precommit", this.quorum).find(

@@ -69,6 +69,7 @@ export class EmptyBlocks {
     // L-54: a day without a block would otherwise be an outage, which postpones the deadlines.
     const { number, max } = CHAIN_PARAMETERS.outageGap;
     this.force(parameters, number, { kind: "duration", value: max });
+
     const engine = this.startEngine();
     const start = this.now;
     const end = addNanos(start, Duration.of(DAYS_MAX * DAY));
@@ -78,6 +79,7 @@ export class EmptyBlocks {
       due = this.apply(engine).nextTimerDue;
       reportProgress("Running timers", this.timers);
     }
+
     const rest = due === undefined ? "None is left." : "Later ones did not run.";
     this.report.steps.push(`Ran ${this.timers} timers of the next ${(this.now - start) / DAY} days. ${rest}`);
   }

@@ -115,8 +115,8 @@ export function checkApprovalRequests(store: Reader, now: Nanos, report: Rehears
   for (const [id, { status, until, operations }] of readAll(store, approvalRequests)) {
     const ops = status === "PENDING" && until >= now ? decode(schema, operations) : [];
     const refused = isRejection(ops) ? ["an operation that does not decode"] : retiredAmong(ops);
-    for (const it of refused) {
-      report.add("warning", `a request for ${it} can no longer be approved`, idToText("aprq", id));
+    for (const operation of refused) {
+      report.add("warning", `a request for ${operation} can no longer be approved`, idToText("aprq", id));
     }
   }
 }

@@ -130,21 +130,27 @@ export class Rebuild {
     return true;
   }
 
-  /** Undefined if neither the directory nor any peer has the block. */
+  /**
+   * Takes a block and its transaction bodies from the old directory, or from a peer if they are missing or
+   * damaged there. Undefined if neither has them.
+   */
   private async find(height: Height) {
     const { chain, old } = this;
     const local = unlessDamaged(() => old.blocks.block(height));
     const fetched = local === undefined ? await this.fetchBlock(height) : undefined;
     const found = local ?? fetched?.value;
     if (found === undefined) return undefined;
+
     const localBodies = unlessDamaged(() => [...old.blocks.bodies(height)]);
     const accept = (items: readonly Uint8Array[]) => (areBodiesOf(chain, found, items) ? items : undefined);
     const bodies =
       (localBodies && accept(localBodies)) ?? (await this.fetch("bodies", height, accept))?.value;
     this.suspect(fetched);
     if (bodies === undefined) return undefined;
+
     const lanes = old.hadLanes(height) ? await this.findLanes(found) : undefined;
     if (lanes !== undefined && lanes.cut.horizon !== found.horizon) throw this.mismatch(height);
+
     this.parentHash = found.blockHash;
     this.previousCut = lanes?.cut;
     return { block: local ?? withExpiryFlags(found, bodies), bodies };

@@ -68,8 +68,10 @@ export class SalvagedChain implements RecordSource {
       let marker: EntryVersion | undefined;
       for (const versions of salvageFiles(path)) {
         chain.keepNewest(versions);
-        for (const it of versions) {
-          if (equalBytes(it.key, FORMAT_KEY) && it.sequence >= (marker?.sequence ?? 0)) marker = it;
+        for (const version of versions) {
+          if (equalBytes(version.key, FORMAT_KEY) && version.sequence >= (marker?.sequence ?? 0)) {
+            marker = version;
+          }
         }
       }
       // N-1045: the records of another format would look damaged. The marker itself may be lost.

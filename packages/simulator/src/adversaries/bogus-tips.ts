@@ -56,6 +56,7 @@ class BogusTips implements Adversary {
       if (isOutgoing(effect)) this.trackView(effect.message);
       else if (effect.kind === "final") this.final = effect.height;
     }
+
     // Send the bogus proposal first. If peers offered a batch before it arrived, they could still reject cuts
     // that omit that batch (V-2).
     if (this.isStealthy) {
@@ -63,6 +64,7 @@ class BogusTips implements Adversary {
         ? [...this.lie(), ...this.filterOutgoing(effects)]
         : this.filterOutgoing(effects);
     }
+
     if (this.nextAt !== undefined && input.now < this.nextAt) return this.filterOutgoing(effects);
     const { prng } = this.world;
     const isFirst = this.nextAt === undefined;
@@ -100,16 +102,19 @@ class BogusTips implements Adversary {
     const own = committee.indexOf(world.key);
     const peers = world.peers();
     if (lastCut === undefined || own === undefined || peers.length === 0) return [];
+
     const skipped = this.isStealthy || prng.chance(0.6) ? 0 : committee.n * prng.between(1, ROUNDS_MAX);
     const candidates = Array.from({ length: 2 * committee.n }, (_, at) => View.of(this.view + skipped + at));
     const view = candidates.find((it) => committee.leaderOf(it) === own);
     if (view === undefined) return [];
     if (this.isStealthy && (view !== this.view || this.liedIn === view)) return [];
+
     this.liedIn = view;
     const recipients =
       this.isStealthy || prng.chance(0.6)
         ? peers
         : prng.shuffle(peers).slice(0, prng.between(1, peers.length));
+
     const cut = this.bogusCut(lastCut);
     world.reportAttack(`bogus tips at height ${cut.height} of view ${view}`);
     return toEach(recipients, this.sign(view, cut));

@@ -56,6 +56,7 @@ class LaneForker {
     const known = this.forkBySeq.get(batch.seq);
     if (known !== undefined) return known;
     if (this.honestBatchesLeft > 0) return batch;
+
     const { world } = this;
     const { chain, prng } = world;
     // Shifting the head by 1 ns or dropping the sightings both produce a different batch.
@@ -65,6 +66,7 @@ class LaneForker {
     const body = { ...batch, prev: this.forkTip ?? batch.prev, head, sightings };
     const signature = world.signer.sign(batchDigest(chain, body));
     const forked = { ...body, signature };
+
     this.forkTip = batchDigest(chain, forked);
     this.forkBySeq.set(batch.seq, forked);
     world.reportAttack(`equivocated on batch ${batch.seq}`);

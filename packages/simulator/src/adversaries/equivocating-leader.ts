@@ -55,10 +55,12 @@ class Equivocator {
     if (!this.splits.has(name)) this.splits.set(name, this.split(message));
     const split = this.splits.get(name);
     if (split === undefined) return [effect];
+
     world.reportAttack(`equivocated on height ${message.cut.height} of view ${message.view}`);
     const point = this.pointOf(split.forged);
     const commit = this.vote("commit", point);
     world.later(world.prng.pick(COMMIT_DELAYS) * MILLIS, toEach(split.deceived, commit));
+
     return [
       ...toEach(split.informed, message),
       toSelf(world, message),

@@ -108,10 +108,12 @@ class Replayer {
     const { world } = this;
     const { prng } = world;
     if (this.ownCount < OWN_TRANSACTIONS_MAX && prng.chance(0.2)) this.addOwnTransaction(batch.head);
+
     const candidates = prng.chance(0.5) ? this.sighted.slice(-RECENT_MAX) : this.sighted;
     const old = Array.from({ length: prng.between(1, OLD_MAX) }, () => prng.pick(candidates));
     for (const it of new Set(old)) world.sendBody(it, world.peers());
     world.reportAttack(`replayed ${old.length} transactions`);
+
     const replayed = [...old, this.withhold(batch.head)].map(({ metadata }, at) => ({
       txid: metadata.txid,
       timestamp: timestampOf(at),

@@ -89,12 +89,15 @@ class SnapshotForger implements Adversary {
     const { prng } = context;
     const newest = checkpoints.at(-1);
     if (newest === undefined) return [];
+
     const valid = this.offerOf(newest, epoch);
     const stale = this.offerOf(prng.pick(checkpoints), epoch);
     const all = this.forgeries < FORGERIES_MAX ? [...forgeriesOf(context, valid, stale)] : [];
     const forged = prng.shuffle(all).slice(0, FORGERIES_PER_OFFER);
+
     this.forgeries += forged.length;
     for (const [description] of forged) context.reportAttack(`offered ${description}`);
+
     const last = prng.pick([valid, valid, stale]);
     if (last === stale) context.reportAttack("offered a stale snapshot");
     return [...forged.map(([, message]) => message), last];
@@ -114,11 +117,13 @@ class SnapshotForger implements Adversary {
       const entries = checkpoint?.chunks[index]?.entries();
       if (entries === undefined) return [];
       const chunk = { kind: "chunk", height, index, entries } as const;
+
       const attack =
         this.chunkAttack === "mix" ? prng.pick(["falsify", "withhold", "none"]) : this.chunkAttack;
       if (attack === "none") return [chunk, chunk];
       reportAttack(attack === "withhold" ? "withheld a chunk" : "sent a false chunk");
       if (attack === "withhold") return [];
+
       const falsified = prng.pick([
         entries.map(({ txid, at }) => ({ txid, at: Nanos.of(at - 1n) })),
         entries.length > 1 ? entries.slice(1) : [...entries, ...entries],

@@ -82,11 +82,13 @@ class ViewChangeForger {
       this.world.reportAttack("sent a VIEW-CHANGE for a stale view");
       return this.claim({ ...base, view: View.of(Math.max(0, this.view - prng.below(3))) });
     }
+
     const view = View.of(this.view + prng.pick(JUMPS));
     if (kind === 1 && this.lastProposal !== undefined) {
       this.world.reportAttack("sent a VIEW-CHANGE with a forged certificate");
       return this.claim({ ...base, view, prepared: [this.inventCertificate(this.lastProposal)] });
     }
+
     this.world.reportAttack(`sent a VIEW-CHANGE for view ${view}`);
     return this.claim({ ...base, view });
   }

@@ -72,6 +72,7 @@ class HiddenOffers implements Adversary {
     const { chain, prng } = this.world;
     const isFull = this.fullOffers < FULL_OFFERS_MAX && prng.chance(FULL_OFFER_SHARE);
     if (isFull) this.fullOffers++;
+
     const invented = Array.from(
       { length: isFull ? BATCH_IDS_MAX - 1 : prng.below(INVENTED_MAX + 1) },
       (): BatchId => ({
@@ -80,6 +81,7 @@ class HiddenOffers implements Adversary {
         digest: toDigest(prng.bytes(DIGEST_BYTES)),
       }),
     );
+
     const own: BatchId = { lane: batch.lane, seq: batch.seq, digest: batchDigest(chain, batch) };
     const { epoch } = this.world.committee();
     this.world.reportAttack(

@@ -54,12 +54,14 @@ class LanePoison implements Adversary {
     const { f } = world.committee();
     const { ttl, minValidity, liveMax } = params;
     this.world = world;
+
     this.ahead = prng.pick([Duration.of(0n), Duration.of(ttl / 2n), Duration.of((ttl * 4n) / 5n)]);
     const steps = BigInt(prng.chance(0.4) ? 0 : prng.between(0, f + 1));
     const margin = toDuration(prng.pick(MARGINS) * MILLIS);
     this.validFor = (minValidity * steps) / BigInt(f + 1) + margin;
     this.revealDelay = toDuration(prng.pick(REVEAL_DELAYS) * MILLIS);
     this.hidesBatches = prng.chance(0.4);
+
     // Derived from the genesis digest so that all colluders choose the same strategy.
     this.strategy = STRATEGIES[(world.genesis.digest[0] ?? 0) % STRATEGIES.length] ?? "apart";
     this.remaining = Math.min(liveMax, TRANSACTIONS_MAX);
@@ -93,14 +95,17 @@ class LanePoison implements Adversary {
     const maxCount = Math.min(this.remaining, BATCH_MAX, world.params.batchSightingsMax);
     // Real transactions from clients and peers are never sighted.
     if (maxCount === 0) return { head, sightings: [] };
+
     const count = world.prng.between(1, maxCount);
     const shared = this.strategy === "apart" ? [] : this.sharedTransactions(head, count);
     const own = Array.from({ length: count - shared.length }, () => this.make(head));
+
     this.sharedCursor += own.length;
     this.firstOwn ??= own[0];
     this.remaining -= count;
     this.pendingReveals.push({ at: this.now + this.revealDelay, transactions: [...shared, ...own] });
     world.reportAttack(`poisoned the lane with ${own.length} new and ${shared.length} shared transactions`);
+
     const timestamp = addNanos(head, this.ahead);
     const poison = [...shared, ...own].map(({ metadata }) => ({ txid: metadata.txid, timestamp }));
     return { head: timestamp, sightings: poison };

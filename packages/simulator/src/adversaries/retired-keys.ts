@@ -192,11 +192,14 @@ class Forger {
       this.batches.set(from, message.batch);
     }
     if (message.kind === "finality") this.finality = message.finality;
+
     const ended = retired.committees();
     if (ended.length === 0) return;
     const kind = `${message.kind} ${from === key}`;
     const count = (this.counts.get(kind) ?? 0) + 1;
     this.counts.set(kind, count);
+
+    // `share` is the expected number of attempts, which falls with each message of this kind.
     for (let share = ATTEMPTS_PER_KIND / count; retired.prng.chance(share); share--) {
       if (message.kind === "batch") this.forgeLanes(must(ended.at(-1), "an ended epoch"));
       else this.forge(retired.prng.pick(ended), message, from === key);
@@ -234,10 +237,12 @@ export function withRetiredKeys(create: CreateAdversary): CreateAdversary {
       sendsBody: (transaction, to) => adversary.sendsBody?.(transaction, to) ?? true,
       intercept(input, effects) {
         if (input.kind === "message" && input.from !== context.key) forger.attack(input.from, input.message);
-        for (const it of effects) {
-          if (isOutgoing(it)) forger.attack(context.key, it.message);
-          if (it.kind === "final") forger.attack(context.key, { kind: "finality", finality: it.finality });
-          if (it.kind === "archive") forger.attack(context.key, { kind: "block", ...it.block });
+        for (const effect of effects) {
+          if (isOutgoing(effect)) forger.attack(context.key, effect.message);
+          if (effect.kind === "final") {
+            forger.attack(context.key, { kind: "finality", finality: effect.finality });
+          }
+          if (effect.kind === "archive") forger.attack(context.key, { kind: "block", ...effect.block });
         }
         return adversary.intercept(input, effects);
       },

@@ -75,6 +75,7 @@ function* takeovers(context: AdversaryContext, offer: Offer): Variants<Offer> {
     validatorsSince: offer.knownEpoch,
     liveHash: manifestDigest(chain, manifest),
   });
+
   const named = { ...end, nextValidatorsHash: validatorsHash(chain, end.epoch, validators) };
   const after = (...ends: readonly FinalityCertificate[]): Offer => ({
     ...offer,
@@ -82,6 +83,7 @@ function* takeovers(context: AdversaryContext, offer: Offer): Variants<Offer> {
     finality,
     changes: ends.map((it) => ({ finality: it, validators })),
   });
+
   yield ["no set change", after()];
   yield ["a real certificate", after(end)];
   yield ["an altered certificate", after(named)];
@@ -106,6 +108,7 @@ export function* forgeriesOf(context: AdversaryContext, offer: Offer, stale: Off
   for (const [description, forged] of takeovers(context, offer)) {
     yield [`a takeover with ${description}`, forged];
   }
+
   if (stale.finality === finality) return;
   yield ["the certificate of another snapshot", { ...offer, finality: stale.finality }];
   yield ["a snapshot of an earlier set", { ...stale, knownEpoch, changes: offer.changes }];

@@ -39,6 +39,7 @@ class StaleTipsLeader {
     const name = `${message.epoch}/${message.view}/${message.cut.height}`;
     const known = this.replaced.get(name);
     if (known !== undefined) return known;
+
     const steps = world.prng.between(1, STEPS_MAX);
     const cut = this.forger.forge(message.cut, (lane) => (this.victims.has(lane) ? steps : 0));
     const at = {
@@ -49,6 +50,7 @@ class StaleTipsLeader {
     };
     const signature = world.signer.sign(voteDigest(world.chain, "preprepare", at));
     const stale = { ...message, cut, signature };
+
     this.replaced.set(name, stale);
     world.reportAttack(`proposed stale tips at height ${cut.height}`);
     return stale;

@@ -298,6 +298,10 @@ export class LeaderAgreement {
     this.onProgress("final");
   }
 
+  /**
+   * Sends the FINALs that are due for a round with a result: at most one in each view in which this validator
+   * has committed the cut, and at most one without a view.
+   */
   private sendFinals(round: Round): void {
     const { views } = this.parts;
     const { result, prepared } = round;

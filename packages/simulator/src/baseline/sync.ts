@@ -170,6 +170,10 @@ export class LeaderSync {
     out.send(committee.keyOf(views.leader), { kind: "batch", batch: chain.createRelay(overdue, now) });
   }
 
+  /**
+   * Repeats what peers may have lost: unfinished messages, the latest certificate, a request for the next
+   * block, and overdue transactions.
+   */
   private resend(): void {
     const { chain, config, out } = this.parts;
     const { now, self, unfinished, finalHeight } = this.agreement;

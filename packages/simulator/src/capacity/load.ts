@@ -109,7 +109,8 @@ export class Load {
     const host = must(hosts[(this.sent / BATCH) % hosts.length], "a host");
     const request = { host: host.number, sentAt: now, unfinished: BATCH, onFinal };
     const transfers = Array.from({ length: BATCH }, () => {
-      const sender = must(this.senders[this.sent++ % SENDERS], "a sender");
+      const sender = must(this.senders[this.sent % SENDERS], "a sender");
+      this.sent++;
       return world.pool.create(this.prng, sender, toNanos(now + VALID_FOR), TRANSFER_BYTES, false);
     });
     for (const it of transfers) this.pending.set(it, { request });

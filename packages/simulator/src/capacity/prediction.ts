@@ -35,11 +35,13 @@ export function predictPeak({ cores, costs }: Calibration, validators: number): 
   const cpuTime = () => load.resources.reduce((sum, it) => sum + it.cpuTime, 0);
   const startedAt = load.cluster.now;
   const cpuBefore = cpuTime();
+
   const sendNext = (): void => {
     if (load.sent < TRANSFERS_TIMES_VALIDATORS / validators) load.send(sendNext);
   };
   while (load.sent < OUTSTANDING) load.send(sendNext);
   load.run(RUN_MAX, () => load.finals.length === load.sent);
+
   const { length } = load.finals;
   return {
     validators,

@@ -89,11 +89,13 @@ export class Batches {
   add(batch: LaneBatch): SeenBatch {
     const known = this.byObject.get(batch);
     if (known !== undefined) return known;
+
     const lane = bytesToKey(batch.lane);
     const bySeq = this.lanes.get(lane) ?? new Map<number, SeenBatch[]>();
     this.lanes.set(lane, bySeq);
     const others = bySeq.get(batch.seq) ?? [];
     bySeq.set(batch.seq, others);
+
     let seen = others.find((it) => isSameBatch(it.batch, batch));
     if (seen === undefined) {
       seen = new SeenBatch(this.chain, batch, lane);

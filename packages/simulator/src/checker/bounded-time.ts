@@ -57,9 +57,11 @@ class TimeCheck {
     if (horizon > at + this.log.setup.clockErrorMax + HEAD_SLACK) {
       this.report(height, `horizon ${horizon} is ahead of every correct clock at time ${at}`);
     }
+
     for (const transaction of transactions) this.checkTime(set, height, transaction);
     const expected = latest(horizon, transactions.at(-1)?.time ?? 0n);
     if (timersUntil !== expected) this.report(height, `timersUntil is ${timersUntil}, not ${expected}`);
+
     this.horizon = horizon;
     this.timersUntil = timersUntil;
   }

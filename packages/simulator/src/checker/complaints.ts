@@ -130,6 +130,7 @@ export class Complaints implements Property {
     const { epoch, view } = state.position;
     const set = sets.of(epoch);
     if (state.silentSince === undefined || set === undefined) return;
+
     // S-3: a host stops signing once it notices that it has lost its WAL.
     const isWiped = hosts.wipedAt(hosts.get(host)?.key ?? "") !== undefined;
     const isExempt = this.steppedClocks.has(host) || isWiped || state.final < this.finalMax;
@@ -157,19 +158,26 @@ export class Complaints implements Property {
     );
   }
 
+  /**
+   * Tracks a host's view from the messages that it signs. Reports a VIEW-CHANGE with too few complaints, and
+   * a message signed in a view after a quorum has opposed that view.
+   */
   private signed(state: HostState, { host, at, message }: RunEventOf<"signed">): void {
     if (message.kind === "final") this.finalMax = Math.max(this.finalMax, message.height);
     if (!showsPosition(message)) return;
+
     const { kind, epoch, view } = message;
     if (kind === "viewChange" && !this.mayRequest(state, host, message, at)) {
       this.violations.push(
         `host ${host} requested view ${view} of epoch ${epoch} with too few current complaints`,
       );
     }
+
     const { position, opposedAt } = state;
     if (epoch !== position.epoch || view !== position.view) state.opposedAt = undefined;
     state.position = message;
     state.silentSince = kind === "complaint" ? at : undefined;
+
     const signedIn = kind === "viewChange" ? view - 1 : view;
     if (opposedAt !== undefined && at > opposedAt && epoch === position.epoch && signedIn === position.view) {
       this.violations.push(

@@ -81,12 +81,14 @@ class BlockReplay {
     if (epoch !== this.epoch) return `E-1: the block has epoch ${epoch}, expected ${this.epoch}`;
     if (cut.height !== height) return `C-1: the cut has height ${cut.height}`;
     if (!equalBytes(cut.parent, this.digest)) return `C-1: unexpected parent ${nameOfBytes(cut.parent)}`;
+
     const selection = this.choose(block, set);
     if (isRejection(selection)) return String(selection.data["reason"]);
     if (block.horizon !== selection.horizon) return `C-2: horizon ${block.horizon}, not ${selection.horizon}`;
     const transactions = this.timesOf(selection.due);
     const reason = differenceOf(block.transactions, transactions) ?? this.checkHashes(block, transactions);
     if (reason !== undefined) return reason;
+
     for (const { seen } of selection.due) this.order.markOrdered(seen.key);
     this.digest = block.digest;
     this.blockHash = block.blockHash;
@@ -112,6 +114,11 @@ class BlockReplay {
     this.epochEnd += epochHeights;
   }
 
+  /**
+   * Advances the lanes to the cut's tips, and computes the block's horizon and due transactions. The horizon
+   * may advance as far as the (f + 1)-th smallest head of the counting lanes. If that head is not after the
+   * parent's horizon, the block is empty, and its cut must add a batch.
+   */
   private choose({ cut }: Block, set: ValidatorSet): Result<Selection, CutCode> {
     if (cut.tips.length < set.n) return invalidCut(`C-1: ${cut.tips.length} tips for ${set.n} lanes`);
     const added = this.lanes.advance(set.keys, cut.tips);
@@ -119,10 +126,12 @@ class BlockReplay {
       this.hasUnseenBatch = added.code === "BATCH_UNSEEN" && set.n === 1;
       return added;
     }
+
     const suspended = added.find(({ lane }) => set.keys.includes(lane) && !set.counting.includes(lane));
     if (suspended !== undefined) {
       return invalidCut(`E-1: the suspended ${nameOfLane(suspended.lane)} advances`);
     }
+
     for (const { lane, batch } of added) this.order.add(this.log.batches, lane, batch);
     const heads = set.counting.map((lane) => this.lanes.headOf(lane)).sort(compareBigints);
     const head = heads[set.f] ?? this.horizon;

@@ -155,14 +155,21 @@ export class EvidenceIsReported implements Property {
     else this.accused.add(key);
   }
 
+  /**
+   * Records a Byzantine lane's batch that a correct host has received, and a conflict with each other batch
+   * that the host has for the same sequence number. A batch that the host may have discarded or pruned is
+   * ignored.
+   */
   private batch({ host: number, at }: RunEventOf<"received">, batch: LaneBatch): void {
     const host = this.log.hosts.correct(number);
     if (host === undefined || !host.running || this.log.hosts.wipedAt(host.key) !== undefined) return;
     // A replica discards a batch that is more than one epoch ahead. M-5: it discards all while it replays an epoch.
     const epoch = this.lastBlocks.get(number)?.epoch ?? 0;
     if (batch.epoch > epoch + 1 || (this.restarted.has(number) && epoch < this.newestEpoch)) return;
+
     const seen = this.log.batches.add(batch);
     if (!this.byzantine.has(seen.lane) || this.mayBePruned(number, seen)) return;
+
     const lanes = this.received.get(number) ?? new Map<string, ReceivedLane>();
     this.received.set(number, lanes);
     const batches: ReceivedLane = lanes.get(seen.lane) ?? new Map<number, Received[]>();
@@ -170,6 +177,7 @@ export class EvidenceIsReported implements Property {
     const others = batches.get(batch.seq) ?? [];
     batches.set(batch.seq, others);
     if (others.length >= FORKS_MAX || others.some((it) => it.seen === seen)) return;
+
     const second = { seen, at };
     for (const first of others) {
       this.conflicts.push({ host: number, key: host.key, lane: seen.lane, batches, first, second });

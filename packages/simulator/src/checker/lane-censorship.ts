@@ -99,6 +99,7 @@ export class LaneCensorship implements Property {
     const { setup, hosts, statements, batches } = this.log;
     const { blockTransactionsMax, blockBytesMax, liveMax, laneAheadBatches, inclusionDelay } = setup.params;
     const { count, bytes } = this.submitted;
+
     const key = hosts.correct(host)?.key;
     const seq = cut.tips[lane]?.seq ?? 0;
     const mayBeFull = count >= Math.min(blockTransactionsMax, liveMax / 2) || bytes >= blockBytesMax;
@@ -107,12 +108,13 @@ export class LaneCensorship implements Property {
       return;
     }
     if (cut.height <= (this.delivered.get(host) ?? 0)) return;
+
     const sentAt = batches.ownOf(key).find((it) => it.batch.seq === seq + 1)?.own.at;
+    if (sentAt === undefined) return;
+
     // The second inclusion delay is time to offer the batch to the leader.
-    if (
-      sentAt !== undefined &&
-      arrivedAt - sentAt > 2n * inclusionDelay + PAUSE_MAX + LAG_FACTOR * this.lagOf(host, arrivedAt)
-    ) {
+    const waitMax = 2n * inclusionDelay + PAUSE_MAX + LAG_FACTOR * this.lagOf(host, arrivedAt);
+    if (arrivedAt - sentAt > waitMax) {
       this.violations.push(
         `host ${host} prepared height ${cut.height} without its batch ${seq + 1}, which it had sent at ${sentAt}`,
       );

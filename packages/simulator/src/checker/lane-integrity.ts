@@ -91,6 +91,10 @@ class LaneCheck {
     return `but already sighted it at ${known}`;
   }
 
+  /**
+   * Why a correct lane should not have sighted the transaction at `timestamp`. Undefined if it was allowed
+   * to.
+   */
   private inadmissible(key: string, timestamp: bigint, own: OwnSend): string | undefined {
     const seen = this.log.transactions.get(key);
     const arrivals = (seen?.arrivals.get(own.host) ?? []).filter((it) => it.order < own.order);
@@ -100,6 +104,7 @@ class LaneCheck {
       own.order,
     );
     if (!wasSet && arrivals.every((it) => timestamp < it.clock)) return "before the transaction arrived";
+
     if (seen?.submitted === undefined) return undefined;
     const { sender, validUntil } = seen.submitted;
     if (!acceptsSender(sender, Number.POSITIVE_INFINITY)) return "although its sender is unknown";

@@ -97,12 +97,14 @@ function mustSight(
 ): boolean {
   const arrival = arrivals.get(number)?.find((it) => it.incarnation === incarnation);
   if (submitted === undefined || refused.has(number)) return false;
+
   const { params, clockErrorMax } = log.setup;
   // S-2 (c), (d): a host forwards what it sights, and peers fetch missing bodies from the lane's owner.
   const sharedAt = first + params.fetchAfter + PROPAGATION_ALLOWANCE + 3n * delayMax;
   const arrivedAt = arrival === undefined ? sharedAt : earliest(arrival.at, sharedAt);
   // When the host must have verified the body (S-1) and received the other lane's batch (S-4).
   const readyAt = latest(arrivedAt + params.verifyTimeout, first + delayMax);
+
   if (readyAt + params.resendInterval > endAt) return false;
   return readyAt + clockErrorMax + validity + params.batchInterval < submitted.validUntil;
 }

@@ -38,14 +38,17 @@ export class NoDoubleSign implements Property {
   observe(event: RunEvent): void {
     if (event.kind === "signed" && event.message.kind === "custom") this.signedCustom.add(event.message);
     if (event.kind !== "sent") return;
+
     const { message } = event;
     // A broadcast produces consecutive events with the same message object.
     if (message === this.last?.message && event.host === this.last.host) return;
     this.last = event;
+
     const key = this.log.hosts.correct(event.host)?.key;
     const statement = message.kind === "pong" ? undefined : this.log.statements.of(message);
     if (key === undefined || statement === undefined) return;
     if (message.kind === "custom" && !this.signedCustom.has(message)) return;
+
     const { slot, value } = statement;
     // A validator's index can change between epochs, but it signs one plain FINAL per height under any index.
     const name = `${key} ${slot} ${"validator" in message && message.kind !== "final" ? message.validator : ""}`;

@@ -78,20 +78,24 @@ export class Progress implements Property {
     const { healedAt } = this.log.setup;
     if (healedAt === undefined) return [];
     this.checkViews();
+
     const cutoff = end.at - this.bound.within;
     const { newest } = this.log.sets;
     const { running } = this.log.hosts;
     const stable = running.filter((it) => it.startedAt <= cutoff && newest.keys.includes(it.key));
+
     for (const { block } of this.log.deliveries.chain) {
       for (const { txid } of block.transactions) this.heights.set(bytesToKey(txid), block.height);
     }
     this.violations.push(...findMissedSightings(this.log, this.heights, healedAt + this.bound.lag, end.at));
     if (healedAt > cutoff) return this.violations;
+
     const guaranteed = new GuaranteedTransactions(this.log, stable);
     for (const transaction of this.log.transactions.all) {
       const at = guaranteed.guaranteedAt(transaction);
       if (at !== undefined) this.checkDelivery(transaction, stable, latest(at, healedAt), cutoff);
     }
+
     const within = this.bound.within + this.epochDelays(healedAt, Number.POSITIVE_INFINITY);
     this.violations.push(...findStalls(this.log, guaranteed, this.heights, { at: end.at, within, healedAt }));
     for (const host of stable) this.checkHeight(host, end.at - this.bound.lag);
@@ -182,6 +186,9 @@ export function defaultProgress(setup: RunSetup, outage?: Duration): ProgressBou
   };
 }
 
+/**
+ * The total of the timeouts of `views` consecutive views. Each is twice the one before, up to the maximum.
+ */
 function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, outage: bigint): bigint {
   let sum = 0n;
   for (let view = 0; view < views; view++) {

@@ -62,7 +62,7 @@ export class Statements {
     this.chain = chain;
   }
 
-  /** Undefined for a message that has no signature of its own. */
+  /** The statement that a message signs. Undefined for a message that has no signature of its own. */
   of(message: Message): Statement | undefined {
     const statement = this.byMessage.get(message) ?? this.compute(message);
     this.byMessage.set(message, statement);

@@ -64,12 +64,14 @@ export class ValidatorSets {
     let election = electionAt(genesis.settings?.version ?? 1);
     const first = toSet(0, keys, [], correctKeys, election);
     const sets = [first];
+
     for (const last of lastHeights(deliveries)) {
       const executed = deliveries.executedAt(last);
       keys = executed?.nextValidators ?? keys;
       if (executed !== undefined) election = electionAt(executed.nextSettings.version);
       sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys, election));
     }
+
     this.correctKeys = correctKeys;
     this.all = sets;
     this.newest = sets.at(-2) ?? first;
@@ -83,7 +85,7 @@ export class ValidatorSets {
       .map((it) => it.epoch);
   }
 
-  /** Undefined for an epoch that no correct host can have reached. */
+  /** The validator set of an epoch. Undefined for an epoch that no correct host can have reached. */
   of(epoch: number): ValidatorSet | undefined {
     return this.all[epoch];
   }

@@ -217,20 +217,27 @@ class Voter {
     return isSame ? undefined : `accepted a NEW-VIEW for view ${message.view} that chooses the wrong cuts`;
   }
 
+  /**
+   * Checks a message that the host has signed against the voting rules, and returns the first rule that it
+   * breaks. The message is recorded after the checks, so that it cannot justify itself.
+   */
   private sign(message: Binding): string | undefined {
     const slot = this.slotOf(message);
     if (this.signed.has(slot)) return `signed its ${slot} a second time`;
+
     const vote = this.voteOf(message);
     const reason =
       this.leftView(message) ??
       (vote && (this.againstNewView(vote) ?? this.unjustified(vote))) ??
       (message.kind === "final" ? this.unjustifiedFinal(message) : undefined) ??
       (message.kind === "viewChange" ? this.omission(message) : undefined);
+
     this.record(message, false);
     if (vote?.kind === "commit") this.commits.add(textOf(voteStatement("commit", vote, vote.digest)));
     if (message.kind === "final") this.signFinal(message);
     // O-5: a leader votes for its own proposal without waiting for it to return.
     if (message.kind === "preprepare") this.knowledge.learn(message);
+
     if (reason === undefined) return undefined;
     return `signed ${vote === undefined ? `its ${slot}` : describe(vote)} ${reason}`;
   }
@@ -270,19 +277,26 @@ class Voter {
     return ancestors.length < this.log.setup.params.window ? undefined : "outside the window";
   }
 
+  /**
+   * Why the host should not have signed this FINAL, or undefined if it was allowed to. A FINAL with a view
+   * needs a commit or finality certificate of that view, or else the host's own COMMIT and a final parent.
+   */
   private unjustifiedFinal(message: MessageOf<"final">): string | undefined {
     const { epoch, view, height } = message;
     const digest = bytesToKey(message.digest);
     if (view === undefined) return this.unjustifiedPlainFinal(height, digest);
+
     if (view > 0 && !this.choices.has(`${epoch}/${view}`)) return "before it accepted a NEW-VIEW";
     if ((message.liveHash ?? message.nextValidatorsHash) !== undefined) {
       return "at a height that has only plain FINALs";
     }
+
     const at = { epoch, view, height };
     if (this.knowledge.isCommitted(at, digest) || this.knowledge.isFinalIn(view, digest)) return undefined;
     if (!this.commits.has(textOf(voteStatement("commit", at, digest)))) {
       return "without a COMMIT or a commit certificate of that view";
     }
+
     const parent = this.log.statements.cutOf(digest)?.parent;
     const isParentFinal = parent === undefined || this.knowledge.isFinal(bytesToKey(parent));
     return isParentFinal ? undefined : "without the finality certificate of its parent";

@@ -151,11 +151,11 @@ export class ByzantineLeader {
    * P-4: every VIEW-CHANGE that this leader can send. Each has at most one prepare certificate per height.
    */
   private viewChanges({ view }: MessageSlot, state: readonly LocalState[]): readonly SentMessage[] {
-    const [low, high] = [this.cutsAtHeight1, this.cutsAtHeight2].map((cuts, at) =>
-      this.preparedCuts(cuts, at + 1, state),
-    );
-    const pairs = (low ?? []).flatMap((a) => (high ?? []).map((b) => [a, b]));
-    const choices = [[], ...(low ?? []).map((it) => [it]), ...(high ?? []).map((it) => [it]), ...pairs];
+    const low = this.preparedCuts(this.cutsAtHeight1, 1, state);
+    const high = this.preparedCuts(this.cutsAtHeight2, 2, state);
+    const pairs = low.flatMap((a) => high.map((b) => [a, b]));
+    const choices = [[], ...low.map((it) => [it]), ...high.map((it) => [it]), ...pairs];
+
     return choices.map((prepared) => {
       const names = prepared.map((it) => bytesToKey(it.certificate.digest));
       return this.cached(`viewChange ${view} ${names.join()}`, () => {

@@ -36,19 +36,21 @@ function explorerOf({ hasByzantineLeader, space }: Case, fixture: Fixture): Expl
 
 /** Explores a case until the first violation. If there is none, replays `samples` random schedules. */
 export function explore(
-  it: Case,
+  testCase: Case,
   plantedFault: PlantedFault | undefined,
   samples: number,
   rules?: Rules,
 ): Exploration {
-  const explorer = explorerOf(it, new Fixture(it.heights, plantedFault, rules));
+  const explorer = explorerOf(testCase, new Fixture(testCase.heights, plantedFault, rules));
   explorer.run();
+
   const { found } = explorer;
   const last = must(explorer.layers.at(-1), "a layer").states;
   let schedules = 0;
   for (const count of last.values()) schedules += count;
   const counts = { states: explorer.states, schedules, ends: last.size };
   if (found === undefined) return { ...counts, ...replaySamples(explorer, samples) };
+
   const replay = replayOf(explorer);
   for (const step of explorer.pathTo(found.state, found.phase)) replay.step(step);
   // Confirm the violation on fresh replicas, in case it is an artefact of merging states.

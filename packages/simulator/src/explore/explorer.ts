@@ -78,6 +78,7 @@ export class Explorer {
         ),
     });
     this.byzantineLeader = createByzantineLeader?.(this.localStates);
+
     this.beginLayer();
     const first: Layer = new Map();
     this.add(first, this.localStates.initialStates, 1, -1);
@@ -312,6 +313,7 @@ export class Explorer {
     if (known !== undefined) return known;
 
     const found = new Map<LocalState, Mutable<Option>>();
+    // Bit i of a mask says whether the messages in `sent[i]` arrive.
     const fullMask = (1 << sent.length) - 1;
     for (let mask = 0; mask <= fullMask; mask++) {
       const isAllowed = at.subsets === "any" || mask === fullMask || (mask === 0 && at.subsets !== "all");
@@ -335,6 +337,9 @@ export class Explorer {
     return options;
   }
 
+  /**
+   * Adds every combination of the four replicas' options to the layer. Their counts of schedules multiply.
+   */
   private combine(layer: Layer, options: readonly (readonly Option[])[], count: number, phase: number): void {
     const [first = [], second = [], third = [], fourth = []] = options;
     for (const a of first) {

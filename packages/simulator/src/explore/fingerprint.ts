@@ -108,6 +108,10 @@ class Serializer {
     }
   }
 
+  /**
+   * The text of an object within the fingerprint. Some classes are reduced to a few fields, so that more
+   * states merge.
+   */
   private objectText(value: object): string {
     if (value instanceof Uint8Array) return `x${bytesToKey(value)}`;
     if (value instanceof TransactionRecord) return `t${bytesToKey(value.txid)}`;
@@ -117,10 +121,12 @@ class Serializer {
     if (value instanceof FinalBallot) {
       return this.listText(value.signedByAtLeast(1).map((it) => `${it.view}`));
     }
+
     if (isIgnored(value)) return "";
     if (value instanceof Map) return this.mapText([...value]);
     if (value instanceof Set) return this.listText([...value].map((it) => this.text(it)));
     if (Array.isArray(value)) return value.length === 0 ? "" : `[${value.map((it) => this.text(it)).join()}]`;
+
     // Class instances refer to each other, so each is written only once. Plain data is written wherever it
     // occurs.
     if (Object.getPrototypeOf(value) !== Object.prototype) {

@@ -68,9 +68,12 @@ export class InstantHost {
   /** The highest view that the replica has requested or entered. */
   get view(): number {
     let view = 0;
-    for (const it of this.records) {
-      if (it.kind === "acceptedView") view = Math.max(view, it.newView.view);
-      else if (it.kind === "sent" && it.message.kind === "viewChange") view = Math.max(view, it.message.view);
+    for (const record of this.records) {
+      if (record.kind === "acceptedView") {
+        view = Math.max(view, record.newView.view);
+      } else if (record.kind === "sent" && record.message.kind === "viewChange") {
+        view = Math.max(view, record.message.view);
+      }
     }
     return view;
   }

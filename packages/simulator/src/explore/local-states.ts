@@ -180,6 +180,10 @@ export class LocalStates {
     return fingerprint(host.currentReplica);
   }
 
+  /**
+   * Returns the one `LocalState` for the host's key, so that schedules that reach equal states are explored
+   * once. The state keeps the first transition that reached it.
+   */
   private intern(
     host: InstantHost,
     from: LocalState | undefined,
@@ -191,6 +195,7 @@ export class LocalStates {
     const key = this.keyOf(host, phase, history);
     const known = this.byKey.get(key);
     if (known !== undefined) return known;
+
     const id = this.stateCounts[host.index] ?? 0;
     this.stateCounts[host.index] = id + 1;
     const origin = { id, replica: host.index, from, transition, phase };
@@ -200,6 +205,7 @@ export class LocalStates {
       recordCount: host.records.length,
       ...history,
     };
+
     this.byKey.set(key, local);
     this.cache(local, host);
     return local;
@@ -255,9 +261,9 @@ export class LocalStates {
       history.marks.push({ recordCount, sent: history.sent.length, delivered: history.delivered.length });
     };
     mark(from?.recordCount ?? 0);
-    for (const it of outputs) {
-      this.record(host.index, it, history);
-      mark(it.recordCount);
+    for (const output of outputs) {
+      this.record(host.index, output, history);
+      mark(output.recordCount);
     }
     return history;
   }

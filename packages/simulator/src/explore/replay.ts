@@ -75,10 +75,10 @@ export class ScheduleReplay {
   }
 
   private record(host: InstantHost, outputs: readonly Output[]): void {
-    for (const it of outputs) {
-      if (it.kind === "halted") this.violation ??= `replica ${host.index} halts: ${it.diagnosis}`;
-      else if (it.kind === "sent") this.recordSent(host, it.message);
-      else this.recordBlock(host, it.block.height, bytesToHex(it.block.blockHash));
+    for (const output of outputs) {
+      if (output.kind === "halted") this.violation ??= `replica ${host.index} halts: ${output.diagnosis}`;
+      else if (output.kind === "sent") this.recordSent(host, output.message);
+      else this.recordBlock(host, output.block.height, bytesToHex(output.block.blockHash));
     }
   }
 
@@ -186,13 +186,15 @@ export class ScheduleReplay {
   }
 
   private send(events: Event[], from: InstantHost, outputs: readonly Output[], now: bigint): void {
-    for (const it of outputs) {
-      if (it.kind !== "sent") continue;
+    for (const output of outputs) {
+      if (output.kind !== "sent") continue;
       // The sender has already received its own broadcast.
       const to = this.correctHosts.filter((other) => {
-        return it.to === undefined ? other !== from : equalBytes(it.to, this.fixture.key(other.index));
+        return output.to === undefined
+          ? other !== from
+          : equalBytes(output.to, this.fixture.key(other.index));
       });
-      this.post(events, from, to, it.message, now);
+      this.post(events, from, to, output.message, now);
     }
   }
 
@@ -210,14 +212,15 @@ export class ScheduleReplay {
     const at = Nanos.of(now + DELAY);
     const verified = this.fixture.verifier.verify(message);
     if (isRejection(verified)) return;
-    for (const it of to) {
+
+    for (const recipient of to) {
       const input: Input = {
         now: at,
         kind: "message",
         from: this.fixture.key(from.index),
         message: verified,
       };
-      events.push({ at, to: it, input, wake: undefined });
+      events.push({ at, to: recipient, input, wake: undefined });
     }
   }
 }

@@ -240,6 +240,11 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     );
   }
 
+  /**
+   * Chooses which lanes to pass on for a pair. `b` is the earliest timestamp that a correct lane gave the
+   * second transaction. Up to f other lanes that sighted the first transaction by then are withheld. The
+   * attack ends if more than f such early lanes would remain.
+   */
   private decide(pair: Pair, now: Nanos, effects: Effect[]): void {
     const lanes = this.seen.get(pair) ?? new Map<string, PairTimestamps>();
     const seconds = this.correct.flatMap((lane) => {
@@ -251,6 +256,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
       this.endAttack(pair);
       return;
     }
+
     const b = others.reduce((min, it) => (it.timestamp < min.timestamp ? it : min), lowest);
     const early = this.correct.filter((lane) => (lanes.get(lane)?.first ?? b.timestamp + 1n) <= b.timestamp);
     const withheld = new Set(early.filter((lane) => lane !== b.lane).slice(0, this.f));
@@ -258,6 +264,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
       this.endAttack(pair);
       return;
     }
+
     // Pass on the lane with timestamp b first, so that the next proposal already includes the second
     // transaction.
     this.release(({ lane }) => lane === b.lane && !this.isPast(lane, b.timestamp), now, effects);
@@ -273,13 +280,13 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     const remaining: BufferedBatch[] = [];
     const { buffered } = this;
     this.buffered = [];
-    for (const it of buffered) {
-      if (!isWanted(it)) {
-        remaining.push(it);
+    for (const held of buffered) {
+      if (!isWanted(held)) {
+        remaining.push(held);
         continue;
       }
-      this.releasedHeads.set(it.lane, it.batch.head);
-      this.stepInner({ ...it.input, now }, effects);
+      this.releasedHeads.set(held.lane, held.batch.head);
+      this.stepInner({ ...held.input, now }, effects);
     }
     this.buffered = [...remaining, ...this.buffered];
   }

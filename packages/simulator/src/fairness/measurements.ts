@@ -87,9 +87,11 @@ export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine
     healedAt: toNanos(0),
     clockErrorMax: toDuration(0),
   };
+
   const log = new RunLog(setup);
   const costs = new Costs(healthy);
   for (const listener of [pairTracker, costs, toLog(log, byzantine)]) cluster.listen(listener);
+
   cluster.runToEnd();
   assertClean(cluster);
   return { log, cluster, costs };

@@ -45,10 +45,12 @@ class Pauses implements RunListener {
         event.block.transactions.map((it) => bytesToKey(it.txid)),
       );
     }
+
     if (event.kind !== "final" || event.height <= this.finalHeight) return;
     this.finalHeight = event.height;
     const transactions = this.transactions.get(event.height) ?? [];
     if (event.at < this.crashAt || transactions.length === 0) return;
+
     this.longest = Math.max(this.longest, this.pauseAt(event.at));
     this.lastFinalAt = event.at;
     if (transactions.some((it) => this.submittedAfter.has(it))) this.newBlocks += 1;
@@ -65,9 +67,11 @@ export function measureRecovery(protocol: Protocol, options: Omit<PairsOptions, 
   const crashAt = WARM_UP + prng.below(CRASH_SPREAD);
   const faults = [{ kind: "crash", at: crashAt, hosts: [0] }] as const;
   const plan = { ...pairsPlan({ ...options, pairs: 0, outages: [] }), faults };
+
   const cluster = new Cluster({ ...protocol, plan });
   const pauses = new Pauses(crashAt);
   cluster.listen(pauses);
+
   // Where leaders take turns, the crashed validator's turn comes within one block for each validator.
   while (pauses.newBlocks <= validators) {
     cluster.run(cluster.now + 1 + prng.below(SUBMIT_GAP_MAX));

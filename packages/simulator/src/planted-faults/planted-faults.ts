@@ -100,8 +100,8 @@ class RetiredKeysVerifier extends MessageVerifier {
 /** Violates P-7, which requires the certificates of all heights that are not final to survive a restart. */
 function withHighestCertificate(records: readonly WalRecord[]): readonly WalRecord[] {
   let highest = 0;
-  for (const it of records) {
-    if (it.kind === "certificate") highest = Math.max(highest, it.certificate.height);
+  for (const record of records) {
+    if (record.kind === "certificate") highest = Math.max(highest, record.certificate.height);
   }
   return records.filter((it) => it.kind !== "certificate" || it.certificate.height === highest);
 }

@@ -164,6 +164,7 @@ export class Timeline implements RunListener {
     const before = this.open.get(key);
     if (before !== undefined) before.until = at;
     this.open.delete(key);
+
     if (css === undefined) return;
     const span = { strip, host, from: at, until: undefined, css, text };
     this.spans.push(span);

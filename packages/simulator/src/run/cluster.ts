@@ -113,11 +113,13 @@ export class Cluster {
   runToEnd(ending: Ending = this.plan): void {
     this.ending = ending;
     const { healedAt, deadline } = ending;
+
     const healing = Math.min(healedAt, deadline);
     while (this.now < healing && !this.isRunaway) {
       if (this.plan.joiners > 0) this.declareReady();
       this.run(Math.min(this.now + READY_INTERVAL, healing));
     }
+
     this.heightAtHealing = this.newestState.height;
     let { epoch } = this.newestState;
     const lastExtendedEpoch = epoch + EXTENDED_EPOCHS_MAX;
@@ -132,6 +134,7 @@ export class Cluster {
       ({ epoch } = this.newestState);
       until = Math.max(until, this.now + deadline - healedAt);
     }
+
     this.checkEnd(until);
   }
 
@@ -272,9 +275,11 @@ export class Cluster {
     const sender = createSender(prng, submission.sender, known);
     const validUntil = toNanos(this.now + submission.validFor);
     const transaction = world.pool.create(prng, sender, validUntil, submission.bytes, submission.isInvalid);
+
     if (!submission.isInvalid) {
       events.emit({ at: events.at, host: NO_HOST, kind: "submitted", ...transaction.metadata });
     }
+
     const hosts = submission.to.map((number) => this.hostAt(number)).filter((it) => it.isUp);
     const counts =
       !submission.isInvalid && submission.sender !== "unknown" && hosts.some((it) => it.isCorrect);

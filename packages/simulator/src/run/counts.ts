@@ -41,6 +41,10 @@ export function addCounts(a: RunCounts, b: RunCounts): RunCounts {
   };
 }
 
+/**
+ * Computes the `RunCounts` of one run from its events. A height or a view counts once, however many hosts
+ * report it.
+ */
 export class RunCounter implements RunListener {
   readonly kinds = new Set<RunEvent["kind"]>(["delivered", "crashed", "network", "attack", "replicaEvent"]);
   private readonly transactionsByHeight = new Map<number, number>();
@@ -54,9 +58,11 @@ export class RunCounter implements RunListener {
     if (event.kind === "delivered") {
       this.epoch = Math.max(this.epoch, event.block.epoch);
       this.transactionsByHeight.set(event.block.height, event.block.transactions.length);
-    } else if (event.kind === "crashed") this.crashes += 1;
-    else if (event.kind === "network" && event.change === "partition") this.partitions += 1;
-    else if (event.kind === "attack") {
+    } else if (event.kind === "crashed") {
+      this.crashes += 1;
+    } else if (event.kind === "network" && event.change === "partition") {
+      this.partitions += 1;
+    } else if (event.kind === "attack") {
       this.attacks.set(event.adversary, (this.attacks.get(event.adversary) ?? 0) + 1);
     } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "newView") {
       // Every host reports the new view, but it counts as one view change.

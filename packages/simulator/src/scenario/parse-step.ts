@@ -205,6 +205,7 @@ function parseFilter(tokens: Tokens, maxHost: number): TrafficFilter {
   if (!isAll && kinds.size === 0) {
     throw tokens.error(`unknown message kind "${tokens.next ?? ""}", expected one of ${TRAFFIC.join(", ")}`);
   }
+
   const height = tokens.accept("of height") ? tokens.number("a height") : undefined;
   const view = tokens.accept("of view") ? tokens.number("a view") : undefined;
   const from = tokens.accept("from") ? new Set(tokens.numbers("a host number", maxHost)) : undefined;

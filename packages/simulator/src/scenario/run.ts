@@ -118,6 +118,7 @@ export class ScenarioRun {
     const scripted: CreateAdversary = () => ({ intercept: (_input, effects) => effects });
     const all = [...ADVERSARIES, [SCRIPTED, scripted] as const, ...(options.adversaries ?? [])];
     const adversaries = new Map(all.map(([name, create]) => [name, this.withContext(create)]));
+
     this.options = options;
     this.cluster = new Cluster({
       plan: planOf(scenario),
@@ -126,12 +127,14 @@ export class ScenarioRun {
       adversaries,
       plantedFault,
     });
+
     const { scheduler, network, prng } = this.cluster.world;
     this.gate = new ScriptedGate(scheduler, network, prng.fork("gate"), protocol.messageRoles);
     const recorder = { kinds: "all", observe: (event: RunEvent) => this.record(event) } as const;
-    for (const it of [recorder, this.observer, this.counter, ...(options.listeners ?? [])]) {
-      this.cluster.listen(it);
+    for (const listener of [recorder, this.observer, this.counter, ...(options.listeners ?? [])]) {
+      this.cluster.listen(listener);
     }
+
     // Start the hosts before the first step.
     this.cluster.run(0);
   }
@@ -251,8 +254,10 @@ export class ScenarioRun {
       }
       if (by !== 0) this.jumpClock(host, by);
     }
+
     this.gate.heal();
     cluster.apply({ kind: "heal", at: now });
+
     // P-5: f consecutive faulty leaders may each use up the maximum view timeout.
     const leadersMax = Math.ceil((plan.validators + plan.joiners) / 3) + cluster.world.extraViews;
     const deadline = now + Math.max(RECOVERY_TIME_MIN, leadersMax * toSimTime(plan.params.viewTimeoutMax));

@@ -170,6 +170,7 @@ export class Moves {
     const filter = `${kinds}${from} to ${this.some().join(" ")}`;
     const share = prng.pick([2, 10, 50]);
     const delay = prng.pick([10, 50, 300, 1_200]);
+
     yield prng.pick([
       `drop ${filter}`,
       `hold ${filter}`,
@@ -274,6 +275,7 @@ export class Moves {
     const to = prng.chance(0.3) ? this.hosts : this.others([prng.pick(this.hosts)]);
     yield `drop ${phase} of view ${view} to ${to.join(" ")}`;
     yield* this.load();
+
     const next = `of view ${view + 1}`;
     const late = prng.pick([
       `viewChange ${next} from`,
@@ -282,11 +284,14 @@ export class Moves {
       `commit ${next} to`,
     ]);
     if (prng.chance(0.7)) yield `${prng.pick(["drop", "hold"])} ${late} ${this.some().join(" ")}`;
+
     const event = prng.pick(["viewChange", "viewChange", "newView", "prepare", "commit"]);
     if (prng.chance(0.5)) {
       yield `wait until viewChange is signed within 9 s`;
       yield* this.crashAfterSigning(event, "2 s");
-    } else yield `wait until ${event} ${next} is signed within 9 s`;
+    } else {
+      yield `wait until ${event} ${next} is signed within 9 s`;
+    }
   }
 
   /**

@@ -81,8 +81,8 @@ function continueRun(prng: Prng, start: RunStart, options: SearchOptions, endsId
       lines.push(line);
       for (const tokens of statementsOf(line)) execute(parseStep(tokens, run.cluster.hosts.length - 1));
       if (states.size === observer.reached.size) continue;
-      for (const it of observer.reached) {
-        if (!states.has(it)) states.set(it, isCheap() ? lines.length : Number.POSITIVE_INFINITY);
+      for (const state of observer.reached) {
+        if (!states.has(state)) states.set(state, isCheap() ? lines.length : Number.POSITIVE_INFINITY);
       }
     }
   };

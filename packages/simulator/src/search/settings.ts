@@ -134,6 +134,10 @@ function* drawIndependentSettings(seed: number, isLong: boolean, limits: Restric
   if (limits.epochs !== false && votes.chance(0.2)) yield* drawSettingsChanges(votes, isLong);
 }
 
+/**
+ * Draws the opening lines of a random scenario. A seed reproduces its run only while the order and number of
+ * the draws stay the same.
+ */
 export function* drawSettings(
   prng: Prng,
   seed: number,

@@ -123,14 +123,16 @@ export class Disk {
     this.durable = covered;
     this.syncing = undefined;
     if (this.size > covered) this.sync();
+
     const { waiters } = this;
     let count = 0;
     // A callback may enqueue further callbacks, which run in order after the existing ones.
-    for (const it of waiters) {
-      if (it.records > this.durable || this.waiters !== waiters) break;
+    for (const waiter of waiters) {
+      if (waiter.records > this.durable || this.waiters !== waiters) break;
       count += 1;
-      it.run();
+      waiter.run();
     }
+    // A callback that crashed the host has replaced the list, which must then stay as it is.
     if (this.waiters === waiters) this.waiters = waiters.slice(count);
   }
 }

@@ -96,6 +96,10 @@ export interface RunListener {
   observe(event: RunEvent): void;
 }
 
+/**
+ * Passes each event of a run to the listeners of its kind, synchronously and in the order in which they
+ * subscribed. `wants` lets a source skip building an event that has no listener.
+ */
 export class EventBus {
   private readonly scheduler: Scheduler;
   private readonly listeners: RunListener[] = [];

@@ -194,6 +194,7 @@ export class Host implements Endpoint {
   start(how: StartKind): void {
     if (this.status !== "down") return;
     this.status = "up";
+
     const { chain, params, genesis, events } = this.world;
     const records = this.recoverWal(this.disk.read());
     const { height: stateHeight, executed } = this.executor.newest;
@@ -201,10 +202,12 @@ export class Host implements Endpoint {
     // Y-1: a host that has lost the state of an adopted snapshot returns to its earlier epoch.
     if (stateHeight < this.adoptedHeight) this.endedEpochs = 0;
     this.bodies.restore(startingPoint(recovered).records, stateHeight);
+
     const own = { chain, params, genesis, signer: this.recordingSigner() };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
     this.replica = this.setup.createReplica(config, this.world.rules);
     this.adversary = this.setup.createAdversary?.(this.adversaryContext());
+
     const origin = { at: events.at, host: this.number, key: this.key, correct: this.isCorrect };
     events.emit({ ...origin, kind: "started", how });
     this.step({ kind: "start", now: this.time, recovered });

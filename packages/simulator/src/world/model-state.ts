@@ -133,6 +133,7 @@ export class ModelLedger {
     this.changes = changes;
     this.ttl = ttl;
     this.transactions = transactions;
+
     const { digest, stateRoot, validators } = genesis;
     const set = { validators, nextValidators: validators, joiners: [], ready: [], suspended: [] };
     const state = {

@@ -188,7 +188,10 @@ export class Resources {
   send(to: number, bytes: number, transmit: () => void): void {
     const packet = this.unflushed.get(to) ?? { bytes: 0, transmissions: [] };
     packet.bytes += bytes;
-    if (packet.transmissions.push(transmit) > 1) return;
+    packet.transmissions.push(transmit);
+    const isAlreadyQueued = packet.transmissions.length > 1;
+    if (isAlreadyQueued) return;
+
     this.unflushed.set(to, packet);
     this.consensus.enqueue(() => {
       this.unflushed.delete(to);

@@ -51,6 +51,8 @@ function cornerOf(mesh: Mesh, corner: number): Point {
 function connectTriangles(mesh: Mesh): DisjointSets {
   const corners = mesh.length / 3;
   const triangles = new DisjointSets(mesh.length / TRIANGLE_COORDINATES);
+  // An open-addressing hash table of the first corner at each point. It is at most half full, so every probe
+  // ends.
   const table = new Int32Array(2 * corners).fill(-1);
   for (let corner = 0; corner < corners; corner++) {
     const point = cornerOf(mesh, corner);
@@ -69,7 +71,10 @@ function volumeBelow(a: Point, b: Point, c: Point): number {
   return (((b[0] - a[0]) * (c[1] - a[1]) - (b[1] - a[1]) * (c[0] - a[0])) * (a[2] + b[2] + c[2])) / 6;
 }
 
-/** A cavity faces the other way than the surface around it, and is not a body. Overlapping solids count separately. */
+/**
+ * Counts the separate bodies of a mesh, or returns undefined if it has too many surfaces. A cavity faces the
+ * other way than the surface around it, and is not a body. Overlapping solids count separately.
+ */
 export function countBodies(mesh: Mesh, length: number): number | undefined {
   const triangles = connectTriangles(mesh);
   if (triangles.count > SURFACES_MAX) return undefined;

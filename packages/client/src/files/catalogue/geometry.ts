@@ -62,8 +62,12 @@ class Shell {
     const cx = c[0] - ox;
     const cy = c[1] - oy;
     const cz = c[2] - oz;
+
+    // The triple product is six times the signed volume of the tetrahedron between the triangle and the
+    // origin.
     this.signedVolumeTimesSix +=
       ax * (by * cz - bz * cy) + ay * (bz * cx - bx * cz) + az * (bx * cy - by * cx);
+
     const p = hashPoint(a);
     const q = hashPoint(b);
     const r = hashPoint(c);

@@ -55,7 +55,7 @@ export class MeshBuilder {
     this.coordinates.set(c, at + 6);
   }
 
-  /** Undefined if no triangle was added, or too many. */
+  /** The mesh of the added triangles. Undefined if there are none, or too many. */
   finish(): Mesh | undefined {
     return this.triangles === 0 || this.triangles > MESH_TRIANGLES_MAX
       ? undefined

@@ -108,11 +108,13 @@ function readMetadata(json: unknown): DesignMetadata {
   const names = ["schema", "title", "description", "tags", "licence", "images", "file", "geometry"];
   const fields = readObject(json, "the metadata", names);
   check(fields.get("schema") === SCHEMA, `the schema must be ${SCHEMA}`);
+
   const tags = readList(fields.get("tags"), "tags", TAGS_MAX).map((it) =>
     readLine(it, "a tag", TAG_BYTES_MAX),
   );
   const isNormalised = new Set(tags).size === tags.length && tags.every((it) => it === it.toLowerCase());
   check(isNormalised, "tags must be distinct and lowercase");
+
   const geometry = fields.get("geometry");
   return {
     title: readLine(fields.get("title"), "the title", TITLE_BYTES_MAX),
@@ -198,12 +200,14 @@ function readGeometry(json: unknown): Geometry {
     "isWatertight",
     "triangles",
   ]);
+
   const size = readObject(fields.get("dimensions"), "dimensions", ["width", "depth", "height"]);
   const length = (name: string) => readNumber(size.get(name), name, DIMENSION_MM_MAX);
   const triangles = readNumber(fields.get("triangles"), "triangles", Number.MAX_SAFE_INTEGER);
   check(Number.isInteger(triangles), "triangles must be a whole number");
   const isWatertight = fields.get("isWatertight");
   check(typeof isWatertight === "boolean", "isWatertight must be true or false");
+
   return {
     dimensions: { width: length("width"), depth: length("depth"), height: length("height") },
     volume: readNumber(fields.get("volume"), "volume", MAGNITUDE_MAX),

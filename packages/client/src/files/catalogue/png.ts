@@ -12,6 +12,7 @@ function crc32(bytes: Uint8Array): number {
   let crc = -1;
   for (const byte of bytes) {
     crc ^= byte;
+    // `-(crc & 1)` is a mask of all ones if the lowest bit is set, and zero otherwise.
     for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (CRC_POLYNOMIAL & -(crc & 1));
   }
   return ~crc;

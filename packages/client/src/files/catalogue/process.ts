@@ -66,7 +66,9 @@ export function parseProcess(bytes: Uint8Array): Result<readonly ProcessStep[], 
     .split("\n")
     .slice(1)
     .flatMap((it) => stepIn(it) ?? []);
+  // Writing the steps again must give the same text, which also rejects every line that `stepIn` skipped.
   if (text !== processText(steps)) return invalid("the bill of process is malformed");
+
   if (steps.length === 0 || steps.length > REQUIRED_STEPS_MAX) {
     return invalid(`a bill of process has 1 to ${REQUIRED_STEPS_MAX} steps`);
   }

@@ -33,7 +33,10 @@ function gridOf(mesh: Mesh, axis: number) {
   return { step, cellOf: (corner: number) => ((mesh[corner + axis] ?? 0) - min) / step };
 }
 
-/** Undefined if it would exceed a limit. */
+/**
+ * Casts one ray along `axis` through each cell of a grid, and lists the triangles that each ray crosses. Each
+ * triangle is tested only against the cells of its bounding box. Undefined if that would exceed a limit.
+ */
 function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | undefined {
   const u = gridOf(mesh, (axis + 1) % 3);
   const v = gridOf(mesh, (axis + 2) % 3);
@@ -107,6 +110,7 @@ export function estimateVolume(mesh: Mesh): number | undefined {
 export function invertedVolume(mesh: Mesh): number | undefined {
   const rays = castRays(mesh, 2, fractionsOf(mesh, OFFSETS));
   if (rays === undefined) return undefined;
+
   let outward = 0;
   let inward = 0;
   for (const ray of rays.crossings) {
@@ -119,5 +123,6 @@ export function invertedVolume(mesh: Mesh): number | undefined {
       previous = depth;
     }
   }
+
   return Math.min(outward, inward) * rays.area;
 }

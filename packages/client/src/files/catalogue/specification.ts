@@ -37,8 +37,10 @@ export function parseMaterial(text: string): Material {
       `the material ${JSON.stringify(text)} ${problem}`,
       "Give the least and the most that one unit may use, as in PLA=40g..60g, or an exact amount, as in bearing=2pcs.",
     );
+
   const [, name, range] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (name === undefined || range === undefined) throw invalid("needs a name and an amount");
+
   const { unit, values } = inCommonUnit(range.split(".."));
   const [min, max = min] = values;
   if (unit === "") throw invalid("has no unit");

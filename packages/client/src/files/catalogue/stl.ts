@@ -20,6 +20,7 @@ export async function readStl(source: FileSource): Promise<MeasuredModel> {
   const mesh = new StlMesh();
   // Many binary files also begin with "solid". Their triangle count has a zero byte, and text has none.
   const isText = /^\s*solid/i.test(new TextDecoder().decode(head)) && !head.includes(0);
+
   if (source.size === binarySize) {
     await readBinary(source, mesh);
   } else if (isText) {
@@ -32,6 +33,7 @@ export async function readStl(source: FileSource): Promise<MeasuredModel> {
       `the file ${defect} or is not STL: its header declares ${count} triangles, which need ${binarySize} bytes, but it has ${source.size}`,
     );
   }
+
   if (mesh.triangles === 0) throw new ModelDefect("the file has no triangles");
   mesh.endBody();
   return mesh.finish(undefined);

@@ -27,7 +27,10 @@ const PLACED_VERTICES_MAX = 100_000_000;
 const PLACED_ALLOWANCE = 500_000;
 const PLACED_PER_BYTE_MAX = 100;
 
-/** Returns undefined for a well-formed file that requires an extension that this reader cannot measure. */
+/**
+ * Reads and measures a 3MF file. Returns undefined for a well-formed file that requires an extension that
+ * this reader cannot measure.
+ */
 export async function readThreeMf(source: FileSource): Promise<MeasuredModel | undefined> {
   const archive = await ZipArchive.open(source);
   await parseXmlPart(archive, CONTENT_TYPES, { open: () => undefined });
@@ -36,10 +39,12 @@ export async function readThreeMf(source: FileSource): Promise<MeasuredModel | u
   if (archive.has(relationshipsKeyOf(rootKey))) {
     await readRelationships(archive, rootKey, PRINT_TICKET_RELATIONSHIP);
   }
+
   const usage = { vertices: 0, records: 0, triangles: 0 };
   const root = new ModelPart(rootKey, usage);
   await parseXmlPart(archive, rootKey, root);
   const parts = new Map([[rootKey, root]]);
+
   // The production extension lets the root part, and no other, place objects from other parts.
   const placements = [...root.items, ...[...root.objects.values()].flatMap((it) => it.components)];
   for (const { part: key } of root.isMeasurable ? placements : []) {
@@ -48,6 +53,7 @@ export async function readThreeMf(source: FileSource): Promise<MeasuredModel | u
     parts.set(key, part);
     await parseXmlPart(archive, key, part);
   }
+
   await archive.checkUnread();
   if (![...parts.values()].every((it) => it.isMeasurable)) return undefined;
   return measureBuild(parts, root.items, source.size).finish(root.unit);
@@ -98,6 +104,7 @@ function visitCopies(
       throw new ModelDefect(`components contain themselves or are nested more than ${NESTING_MAX} deep`);
     }
     if (++copies > COPIES_MAX) throw new ModelDefect(`components expand to more than ${COPIES_MAX} copies`);
+
     const object = parts.get(part)?.objects.get(objectId);
     if (object === undefined) {
       throw new ModelDefect(`the build uses object ${objectId}, which is not defined`);
@@ -105,6 +112,7 @@ function visitCopies(
     if (object.type === "other") {
       throw new ModelDefect(`the build uses object ${objectId}, whose type is "other"`);
     }
+
     // Supports are removed after printing, so they are not part of the product.
     if (object.type === "support" || object.type === "solidsupport") return;
     const transform = compose(local, outer);

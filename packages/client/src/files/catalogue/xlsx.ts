@@ -37,6 +37,7 @@ type Format = (value: number) => string;
 function formatOf(code: string, epoch: number): Format {
   const [positive = ""] = code.slice(0, FORMAT_LENGTH_MAX).split(";");
   const symbols = positive.replaceAll(/"[^"]*"|\[[^\]]*\]|[\\_*]./g, "");
+
   if (/[dy]|mmm/i.test(symbols)) {
     return (days) =>
       days >= 1 && days <= DAY_MAX
@@ -44,12 +45,14 @@ function formatOf(code: string, epoch: number): Format {
         : "#DATE";
   }
   if (symbols.includes("%")) return (value) => `${DECIMAL.format(value * 100)}%`;
+
   // The format 0.0 "kg" is the only place where such a cell has its unit.
   const [, unit] =
     /(?:[0#]|General) *(\p{L}[\p{L}. ]*[23²³]?)$/u.exec(
       positive.replaceAll(/["\\]|_./g, "").replace(/[. ]+$/, ""),
     ) ?? [];
   if (unit !== undefined) return (value) => `${DECIMAL.format(value)} ${unit}`;
+
   const width = /^0+$/.test(symbols) ? symbols.length : 0;
   return (value) => DECIMAL.format(value).padStart(value < 0 ? 0 : width, "0");
 }

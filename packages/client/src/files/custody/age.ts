@@ -21,7 +21,7 @@ export async function encryptBytes(
   return await (await encrypterFor(...publicKeys)).encrypt(plaintext);
 }
 
-/** Undefined if the bytes are not an intact `age` file for this key. */
+/** Decrypts an `age` file. Undefined if the bytes are not intact, or not for this key. */
 export async function decryptBytes(
   ciphertext: Uint8Array,
   key: EncryptionKeyPair,
@@ -36,7 +36,10 @@ export async function encryptStream(
   return await (await encrypterFor(publicKey)).encrypt(plaintext);
 }
 
-/** Rejects if the key does not fit the header. The stream fails at the first chunk that is not authentic. */
+/**
+ * Decrypts an `age` stream. Rejects if the key does not fit the header. The stream fails at the first chunk
+ * that is not authentic.
+ */
 export async function decryptStream(
   ciphertext: ReadableStream<Uint8Array>,
   key: EncryptionKeyPair,

@@ -140,7 +140,10 @@ export function encryptReleasedKey(
   return concatBytes(ephemeral.publicKey, maskKey(fileKey.secret, secret, ephemeral.publicKey, recipient));
 }
 
-/** Undefined unless the bytes were made for exactly this reader and record. */
+/**
+ * Recovers a released key. Encrypting it again must give the same bytes, so the result is undefined unless
+ * they were made for exactly this reader and record.
+ */
 export function decryptReleasedKey(
   reader: EncryptionKeyPair,
   binding: ShareBinding,

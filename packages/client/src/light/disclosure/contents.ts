@@ -200,6 +200,7 @@ class ContentsReader {
   private async openPassport(id: Id<"unit">, ofVersion: readonly Id<"cert">[]) {
     const details = await this.require(unitDetails, id);
     const thread = await this.thread(id, details);
+
     const job = this.include.includes("materials") ? await this.require(publicJobs, details.job) : undefined;
     const materials = job && (await Promise.all(job.lots.map((it) => this.describeLot(it))));
     const parts = this.include.includes("units") ? details.parts.flatMap((it) => it.unit ?? []) : [];
@@ -207,9 +208,11 @@ class ContentsReader {
       ...it,
       inspector: await this.nameOf(it.inspector),
     }));
+
     const output = outputKeyOf(details.job, details.batch);
     const claims = await materialCertificates((space, key) => this.get(space, key), output, materials ?? []);
     const own = threadEvents(thread, "unit.certified").map((it) => it.certificate);
+
     return {
       inspections: await Promise.all(inspections),
       certificates: await this.certificates([...own, ...ofVersion], claims),

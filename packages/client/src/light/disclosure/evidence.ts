@@ -146,6 +146,7 @@ export async function prepareDisclosure(
   if (title !== undefined && (title === "" || utf8Length(title) > DISCLOSED_TITLE_BYTES_MAX)) {
     throw new InputError("invalid title", `Use 1 to ${DISCLOSED_TITLE_BYTES_MAX} bytes.`);
   }
+
   const include = [...new Set(chosen)];
   const id = await anchoredChannel(main, channel);
   const source = new NodePassportSource(channel.api, channel.light);
@@ -154,6 +155,7 @@ export async function prepareDisclosure(
   );
   const evidence = { include, title, excerpt, thread: contents.thread ?? [] };
   requireDisclosable(evidence, contents);
+
   const { chain } = main.light;
   const proven = await proveReads(main, (state) =>
     verifyEvidence({ chain, read: state.read }, { channel: id, subject }, evidence, crypto),

@@ -3,7 +3,7 @@ import { type Id, idFromText, isRejection } from "@touchmark/core";
 
 export const DISCLOSURE_PROOF_FORMAT = "touchmark.disclosure/1";
 
-/** Undefined unless the text is the id of a disclosure. */
+/** Parses the id of a disclosure. Undefined for any other text. */
 export function parseDisclosureId(text: string): Id<"dscl"> | undefined {
   const id = idFromText("dscl", text);
   return isRejection(id) ? undefined : id;

@@ -191,6 +191,7 @@ function warningsOf({ channel: { closure }, isSuperseded, contents }: VerifiedDi
   ].filter((it) => it !== false);
 }
 
+/** Lists what the verification of this disclosure does not establish. */
 function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDisclosure): readonly string[] {
   const { record, producer, thread, materials, units = [], partCount } = contents;
   // Nobody signs the author's choices, so the proven records decide what counts as left out.

@@ -122,12 +122,14 @@ export class Connection {
     const payload = Buffer.from(data);
     const key = messageKey(messageId, topic, payload);
     if (dup && hasMessage(this.session, key)) return await this.commits;
+
     if (qos === 0 && !this.hasWarnedOfQos) {
       this.context.log.warn(
         `${topic} is published with QoS 0, so its messages are lost while the gateway is away`,
       );
     }
     this.hasWarnedOfQos ||= qos === 0;
+
     const subscription = this.settings.subscriptions.find((it) => matchesTopic(it.topic, topic));
     const items: readonly Item[] =
       subscription === undefined

@@ -48,12 +48,14 @@ function fileInput(section: ConfigSection): Input {
   if (isXml && isFollowed) {
     section.fail("follow", "an XML document cannot be followed", 'Use "agent" instead.');
   }
+
   const deviceName = section.text("device");
   const devices = existingFile(section, "devices");
   const device =
     devices === undefined
       ? undefined
       : chooseDevice(devices, readDevices(devices, parseXml(devices, readDocument(devices))), deviceName);
+
   const options = { path, device, deviceName, followMs: isFollowed ? intervalMsOf(section) : undefined };
   const run: Input["run"] = (context) => (isXml ? readSavedStreams : readLog)(options, context);
   const steps = device === undefined ? DEFAULT_STEPS : { ...DEFAULT_STEPS, state: ["execution"] };

@@ -61,17 +61,22 @@ async function readBytes({ path, inode }: LogFile, position: number, length: num
   }
 }
 
-/** Undefined if `place` belongs to another file. The last line of a complete file needs no line break. */
+/**
+ * Reads the whole lines that follow `place`, or returns undefined if `place` belongs to another file. A line
+ * that exceeds the limit comes in chunks of its own. The last line of a complete file needs no line break.
+ */
 async function readFrom(file: LogFile, place: LogPlace, isComplete: boolean): Promise<LogChunk | undefined> {
   const before = Math.min(place.offset, FINGERPRINT_BYTES);
   // One read covers the fingerprint and the new data, so that a truncation cannot come between them.
   const all = await readBytes(file, place.offset - before, before + LINE_BYTES_MAX);
   if (fingerprintOf(all.subarray(0, before)) !== place.fingerprint) return undefined;
+
   const rest = all.subarray(before);
   const isFull = rest.length === LINE_BYTES_MAX;
   const lineEnd = (place.isInLongLine ? rest.indexOf(NEWLINE) : rest.lastIndexOf(NEWLINE)) + 1;
   const bytes = lineEnd === 0 && (isFull || isComplete) ? rest : rest.subarray(0, lineEnd);
   const isLongLine = place.isInLongLine || (isFull && lineEnd === 0);
+
   const end = {
     offset: place.offset + bytes.length,
     lines: bytes.reduce((count, byte) => count + Number(byte === NEWLINE), place.lines),
@@ -89,14 +94,17 @@ async function listGenerations(path: string): Promise<readonly LogFile[]> {
     // If two files have the same time, the higher number is the older file.
     .sort((a, b) => b.localeCompare(a, "en", { numeric: true }))
     .map((it) => join(dirname(path), it));
+
   const files: (LogFile & { readonly time: bigint })[] = [];
-  for (const it of [...rotated, path]) {
-    const stats = await stat(it, { bigint: true }).catch(ignoreMissing);
+  for (const candidate of [...rotated, path]) {
+    const stats = await stat(candidate, { bigint: true }).catch(ignoreMissing);
     if (stats !== undefined && stats.size > 0n) {
-      files.push({ path: it, inode: stats.ino, time: stats.mtimeNs });
+      files.push({ path: candidate, inode: stats.ino, time: stats.mtimeNs });
     }
   }
-  return files.sort((a, b) => Number(a.path === path) - Number(b.path === path) || Number(a.time - b.time));
+
+  const logLast = (a: LogFile, b: LogFile) => Number(a.path === path) - Number(b.path === path);
+  return files.sort((a, b) => logLast(a, b) || Number(a.time - b.time));
 }
 
 /** The next lines of a finished log. A different file at the same path is read from its start. */
@@ -108,6 +116,7 @@ export async function replayChunk(path: string, place: LogPlace = START): Promis
 export async function followChunk(path: string, place: LogPlace = START): Promise<LogChunk | undefined> {
   const current = await readFrom({ path }, place, false).catch(ignoreMissing);
   if (current !== undefined || place.offset === 0) return current;
+
   // The list is made first. Once a newer file has data, the writer has finished the older one.
   const files = await listGenerations(path);
   for (const [at, file] of files.entries()) {
@@ -118,6 +127,7 @@ export async function followChunk(path: string, place: LogPlace = START): Promis
       ? chunk
       : await readFrom(newer, START, at + 2 < files.length);
   }
+
   const restarted = await readFrom({ path }, START, false).catch(ignoreMissing);
   return restarted && { ...restarted, followsGap: true };
 }

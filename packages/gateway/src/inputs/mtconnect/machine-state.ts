@@ -57,6 +57,7 @@ export class MachineState {
     const observation: Item = { kind: "observation", time, name, value: state };
     const code = (nativeCode === "" ? name : `${name}:${nativeCode}`).slice(0, CODE_LENGTH_MAX);
     if (state === "UNAVAILABLE") return [observation];
+
     if (state === "NORMAL") {
       const others = nativeCode === "" ? [...this.alarms].filter((it) => it.startsWith(`${name}:`)) : [];
       const cleared = [code, ...others].filter((it) => this.alarms.delete(it));
@@ -65,6 +66,7 @@ export class MachineState {
         ...cleared.map((it): Item => ({ kind: "condition", time, code: it, level: "normal", message })),
       ];
     }
+
     this.alarms.add(code);
     const [oldest = ""] = this.alarms;
     if (this.alarms.size > ACTIVE_ALARMS_MAX) this.alarms.delete(oldest);

@@ -57,13 +57,16 @@ function readingOf(
     reason: `${source}, line ${element.line}: ${problem}`,
     data: JSON.stringify({ element: element.name, attributes: Object.fromEntries(attributes), text }),
   });
+
   const timestamp = attributes.get("timestamp") ?? "";
   const time = parseTimestamp(timestamp);
   if (time === undefined) return reject(`<${element.name}> has the invalid timestamp ${excerpt(timestamp)}`);
+
   const id = attributes.get("dataItemId");
   const { name = attributes.get("name") ?? id, alias } = device?.items.get(id ?? "") ?? {};
   if (!name) return reject(`<${element.name}> has no dataItemId`);
   if (!isCondition) return { kind: "value", time, name, alias, value: textOf(element) };
+
   const state = conditionStateOf(element.name);
   if (state === undefined) return reject(`<${element.name}> is not a condition state`);
   const nativeCode = attributes.get("nativeCode") ?? attributes.get("conditionId") ?? "";

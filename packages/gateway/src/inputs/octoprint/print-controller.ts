@@ -65,10 +65,12 @@ export class PrintController {
   async poll(): Promise<void> {
     if (this.state.print !== undefined) await this.follow(this.state.print);
     if (this.state.print !== undefined) return;
+
     const { state } = await this.printer.status();
     if (state === "busy") return;
     if (this.mayHaveLeftovers) await this.deleteJobFiles();
     if (state === "offline") return this.notice("waiting for OctoPrint to connect to the printer");
+
     const job = await this.nextJob();
     if (job === undefined) return this.notice("no job is ready to print");
     try {
@@ -166,12 +168,15 @@ export class PrintController {
     if (!(await this.isBedClear())) {
       return this.notice(`ready for ${title}. Clear the bed, then print ${CONFIRMATION_FILE} in OctoPrint`);
     }
+
     const gcode = await this.fetch(file);
     await this.save({ assignment });
     if (job.status === "OPEN") await this.source.start(job, file);
+
     const name = `${FILE_PREFIX}${shortId("job", job.id)}-${assignment.prints + 1}.gcode`;
     this.mayHaveLeftovers = true;
     await this.printer.upload(name, gcode);
+
     // The transfers can take minutes, in which an operator may have used the printer.
     if (!(await this.isBedClear())) return;
     await this.startPrint({ job: assignment.job, file: name, digest: file.digest });

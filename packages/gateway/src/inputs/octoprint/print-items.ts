@@ -92,12 +92,14 @@ export async function temperatureItems(
   let { sampledTo } = print;
   let samples = await printer.temperatures(RECENT_SAMPLES);
   if ((samples[0]?.time ?? sampledTo) > sampledTo) samples = await printer.temperatures(ALL_SAMPLES);
+
   const items: Item[] = [];
   const resumesAt = Math.min(samples[0]?.time ?? until, until);
   if (Number.isFinite(resumesAt) && resumesAt > sampledTo + SAMPLE_SPACING_SECONDS_MAX) {
     const reason = `OctoPrint no longer has ${Math.round(resumesAt - sampledTo)} seconds of the print's temperatures`;
     items.push({ kind: "gap", time: timeDuring(print, resumesAt), reason });
   }
+
   for (const sample of samples) {
     if (sample.time <= sampledTo || sample.time > until) continue;
     sampledTo = sample.time;

@@ -11,7 +11,10 @@ export interface PrintResult {
   readonly error?: string | undefined;
 }
 
-/** Undefined while the file is printing. `unknown` and `not-started` can also be brief transitions. */
+/**
+ * Asks the printer how a print has ended. Undefined while the file is printing. `unknown` and `not-started`
+ * can also be brief transitions.
+ */
 export async function readResult(printer: Printer, print: Print): Promise<PrintResult | undefined> {
   const { state, selectedFile, hasProgress, error } = await printer.status();
   const isSelected = selectedFile === print.file;

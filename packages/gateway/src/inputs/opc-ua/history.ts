@@ -53,12 +53,15 @@ async function readPage(
   const details = new ReadRawModifiedDetails({ ...range, isReadModified: false, returnBounds: false });
   const result = await request(session, nodeId, details);
   if (result === undefined) throw new NoHistoryError("the response has no result");
+
   const { statusCode, historyData, continuationPoint } = result;
   if (TEMPORARY_FAILURE.test(statusCode.name)) throw new Error(`HistoryRead failed: ${statusCode.name}`);
   if (!isGood(statusCode)) throw new NoHistoryError(statusCode.name);
+
   // A server allows few continuation points, but all variables are read side by side. Pages restart by time instead.
   const hasMore = continuationPoint?.length > 0;
   if (hasMore) await request(session, nodeId, details, continuationPoint);
+
   const values = historyData instanceof HistoryData ? historyData.dataValues : null;
   return { samples: (values ?? []).map(sampleOf), hasMore };
 }

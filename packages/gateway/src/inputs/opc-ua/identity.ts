@@ -38,8 +38,10 @@ export async function ownIdentity(directory: string, log: Log): Promise<Identity
       validity: VALIDITY_DAYS,
       purpose: crypto_utils.CertificatePurpose.ForApplication,
     });
+
     // The certificate is written last, so that it never exists without its key.
-    await writeDurably(keyPath, (await crypto_utils.privateKeyToPEM(privateKey)).privPem);
+    const { privPem } = await crypto_utils.privateKeyToPEM(privateKey);
+    await writeDurably(keyPath, privPem);
     await writeDurably(certificatePath, cert);
     log.info(`created ${certificatePath}. Add it to the server's trusted certificates`);
   }

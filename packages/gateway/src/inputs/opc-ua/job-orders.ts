@@ -11,7 +11,7 @@ export interface JobOrder {
 
 const STATES = { running: 3, interrupted: 4, ended: 5 } as const;
 
-/** Undefined unless the value is a list of `ISA95JobOrderAndStateDataType`. */
+/** Parses a list of `ISA95JobOrderAndStateDataType`. Undefined for any other value. */
 export function readJobOrders(list: unknown): readonly JobOrder[] | undefined {
   if (!Array.isArray(list)) return undefined;
   const orders: JobOrder[] = [];
@@ -45,6 +45,7 @@ export function followJobOrders(
   // The standard's Interrupted state is a pause, from which the job order can resume.
   const isPaused = state === STATES.interrupted && next === undefined;
   if (state === STATES.running || isPaused) return { active, items: [] };
+
   const items: Item[] = [];
   if (active !== undefined) {
     items.push({ kind: "step-end", time, outcome: state === STATES.ended ? "completed" : "interrupted" });

@@ -34,7 +34,9 @@ export function positionFromText(text: string | undefined): Position {
   const json: unknown = JSON.parse(text ?? "{}");
   const marks = new Map<string, Mark>();
   for (const entry of listField(json, "marks")) {
-    const [node, time, digest] = ["node", "time", "digest"].map((key) => textField(entry, key));
+    const node = textField(entry, "node");
+    const time = textField(entry, "time");
+    const digest = textField(entry, "digest");
     if (node !== undefined && time !== undefined && digest !== undefined) {
       marks.set(node, { time: Nanos.of(BigInt(time)), digest });
     }

@@ -77,8 +77,10 @@ export async function withSession(
   const lost = new AbortController();
   const onLost = () => lost.abort(new Error(`lost the connection to ${settings.url}`));
   client.on("connection_lost", onLost).on("close", onLost);
+
   try {
-    await use(await openSession(client, settings), lost.signal);
+    const session = await openSession(client, settings);
+    await use(session, lost.signal);
   } finally {
     await Promise.race([client.disconnect(), sleep(DISCONNECT_WAIT_MS, undefined, { ref: false })]);
   }
