@@ -82,6 +82,10 @@ async function answerRequest(client: TaskClient, log: Log, text: string): Promis
   log("release", `Released a file's key to ${await participantName(client, requester)}`);
 }
 
+/**
+ * Works in passes. A pass visits the agent's open commitments, and then the items that the nodes' inboxes suggest.
+ * Each task runs at most once in a pass, and one that fails waits for a growing delay while the others continue.
+ */
 export class Agent {
   private readonly client: TaskClient;
   private readonly maker: Maker | undefined;
@@ -122,8 +126,10 @@ export class Agent {
         throw new Declined("the next step exceeds the limit or the roles of the agent's key");
       }
     });
+
     const me = await client.me();
     if (policy === undefined) return new Agent(client, undefined, onEvent);
+
     const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
     const commitments = new Commitments(outbox, policy.limits, await client.currency(policy.currency));
     return new Agent(client, { client, store, me, policy, commitments }, onEvent);
@@ -185,9 +191,8 @@ export class Agent {
         await this.visitOrder(order);
       } else if (rfq !== undefined) {
         await this.trade(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
-          const won = (await followBid(ctx, rfq, commitment))
-            ? await awardedOrder(ctx.client, rfq)
-            : undefined;
+          if (!(await followBid(ctx, rfq, commitment))) return;
+          const won = await awardedOrder(ctx.client, rfq);
           if (won !== undefined) await this.visitOrder(won);
         });
       }
@@ -238,7 +243,10 @@ export class Agent {
     const task = `${action} ${record} ${item.deadline} ${item.otherwise}`;
 
     await this.attempt(task, record, async () => {
-      if (await settlesAsAgreed(this.client, item)) return void this.alerts.delete(task);
+      if (await settlesAsAgreed(this.client, item)) {
+        this.alerts.delete(task);
+        return;
+      }
 
       const last = this.alerts.get(task);
       if (last !== undefined && Date.now() - last.reportedAtMs < ALERT_INTERVAL_MS) return;

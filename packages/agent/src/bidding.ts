@@ -124,13 +124,16 @@ export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<voi
   const { client, commitments } = ctx;
   const rfq = await client.get(rfqs, id);
   if (rfq?.status !== "OPEN" || (await ownBid(client, rfq)) !== undefined) return;
+
   const terms = { ...rfq, ...rfq.agreement, unitPrice: rfq.maxUnitPrice };
   requireAllowed(ctx.policy, terms);
   const recipe = await readRecipe(ctx, terms);
   const licence = await requireLicence(ctx, terms, recipe);
   const { price, exposure, stock } = await evaluate(ctx, terms, recipe, rfq.decidedBy);
+
   await commitments.reserve({ rfq: id }, exposure, client.now());
   await commitments.change({ rfq: id }, { stock });
+
   const { bid } = await createBid(client, { rfq: id, unitPrice: price, licence });
   await commitments.change({ rfq: id }, { bid });
   ctx.log(

@@ -139,6 +139,7 @@ export class Commitments {
       for (const [name, cost] of Object.entries(costs)) {
         highest.set(name, Math.max(cost, highest.get(name) ?? 0));
       }
+
       const total = [...highest.values()].reduce((sum, it) => sum + it, 0);
       const isRaised = total + bond > before.amount;
       if (isRaised) this.checkLimits(othersThan(before, all, now), total + bond, now);
@@ -147,6 +148,7 @@ export class Commitments {
           `a person must decide, because the purchases now cost ${formatMoney(total, this.currency)}, which is more than you would lose by not delivering`,
         );
       }
+
       const after = {
         ...before,
         costs: [...highest].map(([name, amount]) => ({ name, amount: Amount.of(amount) })),

@@ -49,12 +49,14 @@ export async function requireLicence(
   if (policy === "open" || status === "UNLISTED" || (await hasPartConsent(client, version, me))) {
     return undefined;
   }
+
   const licence = await usableLicence(client, order, { maker: me, version }, quantity);
   // A designer could win the bond by granting a licence that the agent cannot use.
   const only = licence && (await client.require(licences, licence)).machine;
   if (only !== undefined && !machines.some((it) => equalBytes(it, only))) {
     throw new Declined("your licence is for a machine that the agent cannot use for this design");
   }
+
   if (policy !== "private") return undefined;
   if (licence !== undefined) return licence;
   throw new Declined(`the owner of a private design must first grant a licence for ${quantity}`);

@@ -112,12 +112,14 @@ async function conclude(ctx: AgentContext, { id, record: { terms } }: FoundOrder
   const { client } = ctx;
   const outcome = await client.get(orderOutcomes, id);
   if (outcome === undefined) return;
+
   const goods = await describeGoods(client, terms);
   const money = (amount: number) => client.money(amount, terms.currency);
   await ctx.commitments.change({ order: id }, { isOpen: false });
   if (outcome.kind === "cancelled") {
     return ctx.log("cancelled", `The order for ${goods} is cancelled. ${CANCELLATION_TEXTS[outcome.reason]}`);
   }
+
   const { units, earned, penalty, forfeited } = outcome;
   const losses = [
     units < terms.quantity && `The buyer paid for ${units} of ${terms.quantity}.`,
@@ -131,26 +133,35 @@ async function conclude(ctx: AgentContext, { id, record: { terms } }: FoundOrder
   );
 }
 
+/**
+ * Takes the steps that one of the maker's orders allows now: it answers a new order, and sources and produces an
+ * accepted one. An order that has ended is concluded only when none of its inspections, purchases or sub-orders is
+ * open.
+ */
 export async function advanceOrder(ctx: AgentContext, id: Id<"ordr">): Promise<void> {
   const { client, me, commitments } = ctx;
   const record = await client.get(orders, id);
   if (record === undefined || !equalBytes(record.terms.maker, me)) return;
   const order = { id, record };
   if (record.status === "PLACED") return await considerOrder(ctx, order);
+
   if ((await commitments.find({ order: id })) === undefined) await adopt(ctx, order);
   const stored = await commitments.find({ order: id });
   if (stored?.isOpen !== true) return;
+
   const own = { ...stored, inspecting: await collectInspections(ctx, order, stored) };
   const purchases = await followPurchases(ctx, order);
   const parts = await readOrderParts(client, order);
   // BM-4: sub-orders stay binding after their parent has ended.
   await receiveParts(ctx, parts);
+
   const isWaiting =
     own.inspecting.length > 0 ||
     purchases.some(isOutstanding) ||
     parts.some((part) => part.subOrders.some((it) => it.details?.isOpen));
   if (record.until === undefined && !isWaiting) await conclude(ctx, order);
   if (!isInProduction(record)) return;
+
   await obtainDesign(ctx, order);
   if (!(await sourceParts(ctx, order, own, parts, purchases))) await produce(ctx, id, own, parts, purchases);
 }

@@ -6,7 +6,10 @@ import { type Amount, DAY } from "@touchmark/core";
 import { spentBy } from "@touchmark/state";
 import { staffMember, type TaskClient } from "@touchmark/tasks/internal";
 
-/** Undefined for a key that is not a staff member's. */
+/**
+ * The spending limit of the client's key, and how much of it is left. Undefined for a key that is not a staff
+ * member's.
+ */
 export async function readKeyLimit(client: TaskClient, currency: string) {
   const company = client.options.for;
   const member = company && (await client.holderOf(await client.publicKey()));

@@ -79,6 +79,7 @@ export function parsePolicyFile(fileName: string, text: string): WrittenPolicy {
   const place = (offset = 0) => `${fileName}:${lineCounter.linePos(offset).line}`;
   const [error] = document.errors;
   if (error !== undefined) throw new InputError(`${place(error.pos[0])}: ${error.message}`, ADVICE);
+
   const policy: Partial<Record<PolicyKey, PolicyValue>> = {};
   const readSection = (section: unknown, prefix: string, at: string) => {
     if (!isMap(section)) throw new InputError(`${at}: expected lines such as "key: value"`, ADVICE);
@@ -90,6 +91,7 @@ export function parsePolicyFile(fileName: string, text: string): WrittenPolicy {
       else throw unknownKey(key, source);
     }
   };
+
   readSection(document.contents, "", fileName);
   return policy;
 }

@@ -125,7 +125,7 @@ function splitEntry(text: string): readonly [name: string, value: string] {
 }
 
 /** Parses `PLA=sue/PLA-175` or `black PLA=sue/PLA-BLACK`. */
-async function materialSourceOf(
+async function parseMaterialSource(
   client: TaskClient,
   text: string,
   prices: readonly MaterialPrice[],
@@ -270,7 +270,7 @@ async function readPurchasing(
   { materials }: Pricing,
 ): Promise<Purchasing> {
   return {
-    sources: await values.list("purchasing.materials", (it) => materialSourceOf(client, it, materials)),
+    sources: await values.list("purchasing.materials", (it) => parseMaterialSource(client, it, materials)),
     delivery: await values.one("purchasing.delivery", durationOf),
   };
 }

@@ -115,6 +115,7 @@ export async function readOrderRecipe(
 ): Promise<Recipe> {
   const recipe = await readRecipe(ctx, order.terms);
   if (!isPurchase(order)) return recipe;
+
   const { material } = order.purchase;
   const isChosen = (it: Pick<Need, "class">) => it.class.toLowerCase() === material.toLowerCase();
   let chosen = recipe.materials.find(isChosen);
@@ -126,6 +127,7 @@ export async function readOrderRecipe(
     chosen = { class: name, unit: "mg", quantity, standards: [] };
   }
   if (chosen === undefined) throw new Declined(`the design does not list the ordered material, ${material}`);
+
   const colour = await orderedColour(ctx, order, chosen.class);
   return { ...recipe, materials: [{ ...chosen, colour }, ...recipe.materials.filter((it) => it !== chosen)] };
 }

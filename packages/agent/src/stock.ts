@@ -70,15 +70,18 @@ async function readStock(
     it.status === "OPEN" &&
     (it.bestBefore ?? dueAt) >= dueAt &&
     needs.some((need) => isSameMaterial(it, need));
+
   const own: Found<"lot", Lot>[] = [];
   // They are read by id, because a node that omits them from a list would make the agent buy them again.
   for (const id of (await commitments.find({ order }))?.lots ?? []) {
     own.push({ id, record: await client.require(lots, id) });
   }
+
   const assigned = new Set((await commitments.open()).flatMap((it) => it.lots.map(bytesToKey)));
   const free = (await findOpenLots(client, fits))
     .filter((it) => !assigned.has(bytesToKey(it.id)))
     .toSorted((a, b) => byExpiryThenAge(a.record, b.record));
+
   const stock: Found<"lot", Lot>[] = [];
   for (const lot of [...own, ...free]) {
     if (fits(lot.record) && !(await isLotMarked(client, lot.id))) stock.push(lot);

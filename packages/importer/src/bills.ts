@@ -57,7 +57,10 @@ const BILL_PARTS: readonly PartFields[] = [
 const FIXED = "a job or an order has fixed this bill. Import it under a new revision.";
 const TOO_MANY_SUBSTITUTES = `a line has at most ${SUBSTITUTES_MAX} substitutes`;
 
-/** Undefined if the cell lists too many. It can have millions, so the search stops at the limit. */
+/**
+ * Splits a row's substitutes at "|". Undefined if the cell lists too many. It can have millions, so the search stops
+ * at the limit.
+ */
 function substituteNames(row: Row) {
   const names: (readonly [number: string, revision: string])[] = [];
   for (const [item] of row.raw("substitutes").matchAll(/[^|\s][^|]*/g)) {

@@ -73,7 +73,9 @@ export function packChanges(changes: readonly Change[], quota: number): readonly
       last.changes.push(change);
       last.bytes += bytes;
       last.units += units;
-    } else transactions.push({ changes: [change], bytes, units });
+    } else {
+      transactions.push({ changes: [change], bytes, units });
+    }
   }
   return transactions.map((it) => it.changes);
 }
@@ -93,7 +95,7 @@ function merged(ops: readonly Op[]): Op | readonly Op[] {
   }
 }
 
-/** Undefined unless the error comes from a limit that refills. */
+/** How long to wait before retrying. Undefined unless the error comes from a limit that refills. */
 function waitSecondsAfter(error: unknown): number | undefined {
   if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") return BUDGET_WAIT_SECONDS;
   if (!(error instanceof TransactionError)) return undefined;

@@ -427,6 +427,7 @@ export class Comparison {
     const valid = shelf.items.filter((it) => it.quantity !== undefined);
     const changed = valid.filter(isChanged);
     if (totalListed(valid) === totalHeld(shelf.held)) return this.noteSameTotal(shelf);
+
     const hasOthers = otherLots(shelf).length > 0;
     const mayBeRecorded = hasOthers || shelf.held.some((it) => it.surpluses > 0);
     if (!changed.some((it) => it.known || (isAdded(it) ? mayBeRecorded || hasUnlisted : hasOthers))) {
@@ -435,6 +436,7 @@ export class Comparison {
       this.repeated.push(shelf);
       return;
     }
+
     for (const { row } of changed) row.reject("quantity", DIFFERS);
     if (differencesAnswer(changed[0]?.row) === "skip") this.declined.push(...changed.map((it) => it.row));
     else this.doubtful.push(shelf);

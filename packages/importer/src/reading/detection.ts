@@ -118,6 +118,11 @@ function isCode(column: Column): boolean {
     : mostly(column, (it) => /^(?=.*\d)(?=.*\p{L})\S+$/u.test(it));
 }
 
+/**
+ * The constructor matches column names against the synonyms of each field, or against the names of the system that
+ * wrote the file, and then refines the result by the values. An ambiguous choice adds to `questions`. In
+ * `columnsFor`, the user's choice always overrides a proposal.
+ */
 export class Detection {
   system: string | undefined;
   /** Whether the file lists the components of a circuit board, which are counted in pieces. */
@@ -205,6 +210,8 @@ export class Detection {
       .filter((it) => !/name$/i.test(it))
       .flatMap((it) => this.columnsFor(it));
     const assumed = this.questions.map((it) => it.choices[0]?.value);
+
+    // The scores only order the choices. A telling name outranks any values, and a column in use comes last.
     const score = (column: Column) => {
       if (used.includes(column.name) || assumed.includes(column.name)) return -1;
       if (field !== "quantity") {
@@ -218,6 +225,7 @@ export class Detection {
       const isBesideUnit = units.some(({ at }) => Math.abs(at - column.at) === 1);
       return isBesideUnit ? 3 : 2;
     };
+
     const filled = this.columns.filter((it) => it.values.length > 0);
     this.ask(
       field,
@@ -231,6 +239,7 @@ export class Detection {
     this.questions.push({ text, option: "columns", subject: field, choices });
   }
 
+  /** The columns whose names match the synonyms in `list` and whose values suit the field, best match first. */
   private find(field: string, list: string): readonly Column[] {
     const taken = [...this.given].flatMap(([other, names]) =>
       // A part's name can also serve as its number.
@@ -251,6 +260,7 @@ export class Detection {
       .map((it) => it.column);
   }
 
+  /** Asks the user if another column is as plausible as the best one, and has different values. */
   private askIfRivals(field: string, [best, ...others]: readonly Column[]): void {
     if (best === undefined || this.given.has(field)) return;
     const isRival = (key: string) => {

@@ -45,8 +45,15 @@ export function filledCells({ cells }: SheetRow): readonly string[] {
   return cells.map((it) => it.trim()).filter(Boolean);
 }
 
+/**
+ * Finds the header among the first rows, which may start with a title. A row scores one point for each known column
+ * name, and loses one for each cell that is not plain text. The header is the first row that comes close to the best
+ * one in score and width. If no row scores above one, it is the first row that is wide or scores, provided that it
+ * looks like names.
+ */
 function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetRow | undefined {
   if (rows[0]?.cells[0] === REASON_COLUMN) return rows[0];
+
   const keys = new Set(named.map(keyOf).filter((it) => /\D./.test(it)));
   const candidates = rows.slice(0, PREAMBLE_ROWS_MAX).map((row) => {
     const cells = filledCells(row);
@@ -57,12 +64,14 @@ function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetR
     const numbers = cells.filter((it) => shapeOf(it) !== "t");
     return { row, cells, score: new Set(names).size - numbers.length };
   });
+
   const [best] = candidates.toSorted((a, b) => b.score - a.score);
   if (best !== undefined && best.score > 1) {
     return candidates.find(
       (it) => Math.min(it.score / best.score, it.cells.length / best.cells.length) >= HEADER_SHARE_MIN,
     )?.row;
   }
+
   const widest = Math.max(...candidates.map((it) => it.cells.length));
   const first = candidates.find((it) => it.cells.length > widest / 2 || it.score > 0);
   const isText = first?.cells.every((it) => !/\d/.test(it) && knownUnit(it) === undefined) && widest > 1;
@@ -77,6 +86,7 @@ function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
   const names = labelled("Column Name:");
   const start = labelled("Start entering data below");
   if (names === undefined || start === undefined) return rows;
+
   let suffix = "";
   const cells = names.cells.map((name, at) => {
     if (name === "~") {
@@ -84,6 +94,7 @@ function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
     }
     return name === "~" || at === 0 ? "" : name + suffix;
   });
+
   const data = rows
     .filter((it) => it.number > start.number)
     .map((row) => ({ ...row, cells: row.cells.map((it) => it.replace(/^"(.*)"$/, "$1")) }));
@@ -121,12 +132,14 @@ export function tableOf(
   if (widest > COLUMNS_MAX) {
     throw new InputError(`${name} has more than ${COLUMNS_MAX} columns`, "Export fewer columns.");
   }
+
   // One of KiCad's generators lists every component twice: alone, and then in its group.
   const start = headerRow ?? sheet.rows.find((it) => it.cells[0] === "Collated Components:")?.number ?? 0;
   const all = withoutTemplate(unescaped(sheet.rows).filter((it) => it.number >= start));
   const given = headerRow === 0 ? undefined : all[0];
   const header = headerRow === undefined ? findHeader(all, named) : given;
   const rows = all.filter((it) => it.number > (header?.number ?? 0));
+
   const shape = rows[0]?.cells.map(shapeOf).join("") ?? "";
   const names = header?.cells ?? KNOWN_SHAPES.find(([it]) => it.test(shape))?.[1].split(",");
   const [usual] = [...Map.groupBy(rows, (it) => it.cells.length)].sort((a, b) => b[1].length - a[1].length);

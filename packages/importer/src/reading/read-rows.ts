@@ -82,6 +82,7 @@ async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
   const inspected = sheets
     .filter((it) => it.name === (source.sheet ?? it.name))
     .map((it) => inspectSheet(it, layout, source, mapping));
+
   const complete = inspected.filter((it) => it.isComplete);
   const chosen = complete[0] ?? inspected[0];
   if (chosen === undefined) {
@@ -90,9 +91,11 @@ async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
       `Its sheets are: ${sheets.map((it) => it.name).join(", ")}.`,
     );
   }
+
   if (complete.length === 1 || inspected.length === 1 || source.sheet !== undefined) {
     return { ...chosen, questions: chosen.detection.questions };
   }
+
   const choices = [...new Set([...complete, ...inspected])].map(({ name, table }) => ({
     value: name,
     label: `${name} (${table.rows.length} rows)`,

@@ -32,6 +32,7 @@ export function refusedRowsCsv(
   // In an indented bill, a row's parent depends on the rows above it. Importing those again changes nothing.
   const isNested = rows.some((it) => it.isNested);
   const start = table.header[0] === REASON_COLUMN ? 1 : 0;
+
   const cells = new Map(
     groupsOf(rows, (it) => String(it.number)).map((it) => [it[0].number, cellsOf(it, table.header)]),
   );
@@ -39,6 +40,7 @@ export function refusedRowsCsv(
   for (const { number, isHidden } of table.rows) {
     if (isHidden && !cells.has(number)) reasons.set(number, HIDDEN);
   }
+
   const lines = table.rows
     .filter((it) => isNested || needed.has(it.number))
     .map((it) => [reasons.get(it.number), ...(cells.get(it.number) ?? it.cells).slice(start)]);

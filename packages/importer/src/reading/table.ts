@@ -86,17 +86,20 @@ async function parseSheets(file: FileInput): Promise<readonly Sheet[]> {
   if (source.size > FILE_BYTES_MAX) {
     throw new InputError(`${name} is larger than ${formatSize(FILE_BYTES_MAX)}`, SPLIT);
   }
+
   const bytes = await readAllBytes(source.stream(0));
   const signature = String.fromCharCode(...bytes.subarray(0, 4));
   if (signature === "PK\x03\x04") return await readWorkbook(file);
   if (signature === "\xd0\xcf\x11\xe0") {
     throw new InputError(`${name} is in the old XLS format, or has a password`, SAVE_AS_CSV);
   }
+
   const text = decodeText(bytes);
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
   if (/^\s*<(\?xml|!doctype|html|table)/i.test(text)) {
     throw new InputError(`${name} contains XML or HTML`, SAVE_AS_CSV);
   }
+
   const records = await parseRecords(name, text);
   return [{ name, rows: records.map(({ cells }, at) => ({ number: at + 1, cells })) }];
 }

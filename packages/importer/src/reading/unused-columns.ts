@@ -165,11 +165,13 @@ function lengthQuestions(inspected: Inspected, unused: readonly Column[]): reado
   const [first] = found;
   const row = first && counted.find((it) => /[1-9]/.test(cellIn(it, first)));
   if (first === undefined || row === undefined) return [];
+
   const [count] = splitAmount(row.raw("quantity"));
   const lengthIn = (column: Column) => {
     const unit = splitHeader(column.name)[1] ?? (isLength(unitOf(row)) ? unitOf(row) : "");
     return `${cellIn(row, column)} ${NUMBER.test(cellIn(row, column)) ? unit : ""}`.trim();
   };
+
   const choices = [
     ...found.map((it) => ({
       value: `length=${it.name}`,

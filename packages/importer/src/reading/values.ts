@@ -120,11 +120,13 @@ export async function applyLengths(
   await checkEach(rows, (row) => {
     const field = "length";
     if (!/[1-9]/.test(row.raw(field)) || !/^[^-−]+$/.test(row.raw("quantity"))) return;
+
     const unit = row.raw("unit");
     if (!mayCountPieces(splitAmount(row.raw("quantity"))[1], unit)) {
       return row.note(field, "the row does not count pieces, so its quantity stays as it is");
     }
     if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
+
     const column = row.cells.get(field)?.column ?? field;
     const [written, spelling] = splitLength(row.raw(field));
     const named = spelling || splitHeader(column)[1] || (isLength(unit) ? unit : meanings.get(column));
@@ -134,9 +136,11 @@ export async function applyLengths(
     }
     const length = knownUnit(named) ?? named;
     if (!isLength(length)) row.fail(field, `${JSON.stringify(named)} is not a unit of length`);
+
     const [, whole = 0, above, below] = FRACTION.exec(written) ?? [];
     const number = above ? Number(whole) + Number(above) / Number(below) : written;
     const isNumber = above !== undefined || row.cells.get(field)?.isNumber;
+
     row.cells.set(field, { column, text: `${number} ${length}`, isNumber });
     multiplyQuantity(row, field, length);
     row.set("unit", length);

@@ -17,7 +17,7 @@ export function taskCatalog(domains: readonly Domain[]) {
     return (await Promise.all(domains.map(loadTasks))).flat();
   }
 
-  /** Undefined if no task has this name. A command that only reads is not a task. */
+  /** Loads the task with this name, if there is one. A command that only reads is not a task. */
   async function findTask(name: string): Promise<AnyTask | undefined> {
     const tasks = await Promise.all(domainsOf(name.split(".")[0] ?? "").map(loadTasks));
     return tasks.flat().find((it) => it.name === name);

@@ -233,6 +233,7 @@ class Writer {
     for (let at = 0; at < pixels.length; at++) {
       if ((pixels[at] ?? 0) < HALF_OPAQUE) bits[at >> 3] = (bits[at >> 3] ?? 0) | (0x80 >> (at % 8));
     }
+
     const { context } = this.pdf;
     const image = context.flateStream(bits, {
       Subtype: "Image",
@@ -241,6 +242,7 @@ class Writer {
       Width: width,
       Height: height,
     });
+
     this.page.pushOperators(
       pushGraphicsState(),
       concatTransformationMatrix(width * scale, 0, 0, height * scale, x, y - (height - baseline) * scale),

@@ -311,6 +311,7 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
   const q = queryOf(text);
   if (q === undefined) return [];
   if (entityOfId(q) !== undefined) return [{ value: q, label: await withRecordNames(client, q) }];
+
   const query = { kinds: searchedKinds(), party: await client.me(), q, limit: CANDIDATES_MAX };
   const [part, { items, next }] = await Promise.all([
     exactPart(client, q),
@@ -318,6 +319,7 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
   ]);
   const isCutOff = next !== undefined && !items.some((it) => isExactName(it.name, q));
   const rows = distinctRows([...part, ...items, ...(isCutOff ? await numberedRows(client, q) : [])], q);
+
   // Otherwise the many units of a design would hide the design and its orders.
   const kinds = [
     ...Map.groupBy(await oneLotPerBatch(client, rows), (it) => entityOfId(it.id)?.kind).values(),

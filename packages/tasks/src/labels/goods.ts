@@ -46,6 +46,7 @@ export async function lotItems(client: TaskClient, id: Id<"lot">, base: string):
   if (lot.batch === undefined) {
     return [{ title: lot.class, maker: "", batch: shortId("lot", id), gtin, token, url: token }];
   }
+
   const { version, maker, number } = must(await client.get(batches, lot.batch), "the lot's batch");
   const texts = {
     title: await versionTitle(client, version),

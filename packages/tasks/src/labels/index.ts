@@ -41,7 +41,8 @@ async function readGoods(client: TaskClient, goods: readonly string[], base: str
     for (const lot of lots) add(await lotItems(client, lot, base));
     if (lots.length > 0) continue;
     if (text.startsWith("ship1") || (await candidates(client, shipments, text)).length > 0) {
-      add(await logisticUnits(client, (await findShipment(client, text)).record));
+      const shipment = await findShipment(client, text);
+      add(await logisticUnits(client, shipment.record));
     } else {
       for (const unit of expandSerials([text])) {
         add([

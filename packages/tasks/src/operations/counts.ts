@@ -5,7 +5,10 @@ import type { TaskClient } from "../runtime/client.ts";
 
 type Count = Extract<Op, { readonly kind: "lot.count" }>;
 
-/** Undefined if a total would hide something, such as a loss in one lot behind a surplus in another. */
+/**
+ * Adds up two counts of one batch. Undefined if a total would hide something, such as a loss in one lot behind a
+ * surplus in another.
+ */
 async function sumOf(client: TaskClient, first: Count, second: Count): Promise<Count | undefined> {
   const recorded = first.recorded + second.recorded;
   const quantity = first.quantity + second.quantity;

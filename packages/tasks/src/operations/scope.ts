@@ -18,7 +18,7 @@ export function required(shape: Shape): Shape {
   return shape.kind === "optional" ? shape.of : shape;
 }
 
-/** Undefined unless the value is a tuple or a variant. */
+/** Pairs the fields of a tuple or a variant with their shapes. Undefined for any other value. */
 export function scopeOf(shape: Shape | undefined, value: unknown, outer?: Scope): Scope | undefined {
   if (shape === undefined || value === undefined) return undefined;
 

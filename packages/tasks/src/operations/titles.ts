@@ -279,7 +279,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "warranty.rule": "Decide a warranty claim",
 } satisfies Partial<Record<Op["kind"], string>>;
 
-/** Undefined for the operation of a custom module. */
+/** The title of a built-in operation. Undefined for the operation of a custom module. */
 export function declaredTitle(kind: string): string | undefined {
   return TITLES[kind] ?? OPTIONAL_TITLES[kind];
 }

@@ -43,6 +43,10 @@ interface Run<Item> {
   readonly failure?: unknown;
 }
 
+/**
+ * Each poll reads the first pages of every group, and continues each long group where the last poll stopped. A group
+ * starts again once its end is reached, so repeated polls cover the whole inbox.
+ */
 export class InboxPoller<Item> {
   private readonly source: InboxSource<Item>;
   /** The page at which the next poll continues each long group. */

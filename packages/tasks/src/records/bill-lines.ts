@@ -30,7 +30,7 @@ export interface NamedLine extends BillLine {
   readonly unit: string;
 }
 
-/** Empty if the version has no bill that the caller may read. */
+/** Reads the lines of a version's bill. Empty if the version has no bill that the caller may read. */
 export async function readBillLines(client: TaskClient, version: Id<"vers">): Promise<BillLines> {
   return (await getIfReadable(client, bills, version))?.lines ?? [];
 }

@@ -114,5 +114,7 @@ export async function pendingDesignOffer(client: TaskClient, design: Id<"dsgn">)
 }
 
 export async function ownerOf(client: TaskClient, id: Id<"vers">): Promise<Id<"acct">> {
-  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
+  const { design } = await client.require(designVersions, id);
+  const { owner } = await client.require(designs, design);
+  return owner;
 }

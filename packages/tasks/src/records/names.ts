@@ -158,10 +158,13 @@ export async function resolveParticipant(client: TaskClient, text: string): Prom
   if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text))) {
     return (await resolve(client, participants, text)).id;
   }
+
   const alias = await client.options.alias?.(text);
   if (alias !== undefined) return alias;
+
   const holders = await client.get(participantNames, nameKey(client.light.chain, text));
   if (holders?.count === 1) return holders.first;
+
   const name = JSON.stringify(text);
   if (holders === undefined) {
     throw new InputError(
@@ -275,7 +278,8 @@ async function describeReceivable(client: TaskClient, id: Id<"rcv">): Promise<re
 
 async function describeVersion(client: TaskClient, id: Id<"vers">): Promise<readonly string[]> {
   const { design, price, currency, claimedAt } = await client.require(designVersions, id);
-  const owner = await participantName(client, (await client.require(designs, design)).owner);
+  const { owner: ownerId } = await client.require(designs, design);
+  const owner = await participantName(client, ownerId);
   const published = new Date(Number(claimedAt / MILLISECOND)).toISOString().replace(/\.\d+/, "");
   return [`by ${owner}`, `royalty ${await client.money(price, currency)}`, `published ${published}`];
 }

@@ -103,7 +103,8 @@ function processComparer(client: TaskClient, steps: readonly ProcessStep[]) {
 
 /** The result of each step for one unit. Throws like `readProcess`. */
 export async function readUnitProcess(client: TaskClient, unit: Id<"unit">): Promise<readonly StepResult[]> {
-  const steps = await readProcess(client, (await requireUnit(client, unit)).version);
+  const { version } = await requireUnit(client, unit);
+  const steps = await readProcess(client, version);
   return steps.length === 0 ? [] : (await processComparer(client, steps)(unit)).results;
 }
 
@@ -121,7 +122,8 @@ async function signerName(client: TaskClient, { signer }: StepResult): Promise<s
 
 /** One line for each step of a unit, as its passport shows them. */
 export async function unitProcessLines(client: TaskClient, unit: Id<"unit">): Promise<readonly string[]> {
-  const steps = await findProcess(client, (await requireUnit(client, unit)).version);
+  const { version } = await requireUnit(client, unit);
+  const steps = await findProcess(client, version);
   if (steps === undefined) return [PROCESS_UNAVAILABLE];
   const results = steps.length === 0 ? [] : (await processComparer(client, steps)(unit)).results;
   return await Promise.all(

@@ -74,6 +74,7 @@ export async function isNamed(
 ): Promise<boolean> {
   const matches = (name: string | undefined) => name?.toLowerCase() === text.toLowerCase();
   if (matches(await recordName(client, kind, id, record))) return true;
+
   const version = await versionOf(client, kind, id, record);
   if (!(version instanceof Uint8Array)) return false;
   const hasNumber = async (versionId: Id<"vers">) => {
@@ -81,6 +82,7 @@ export async function isNamed(
     return part !== undefined && [part.number, partLabel(part)].some(matches);
   };
   if (await hasNumber(toId("vers", version))) return true;
+
   const owner = kind === "lot" ? await client.me().catch(() => undefined) : undefined;
   const own = owner && (await getIfReadable(client, partMappings, { owner, version: toId("vers", version) }));
   return own !== undefined && (await hasNumber(own));

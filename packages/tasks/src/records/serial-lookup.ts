@@ -53,9 +53,11 @@ export async function findSerials(
     digitalLinkIn(text) ||
     normalizeGtin(/^(\d+)\//.exec(text)?.[1] ?? "");
   if (isLabel) return { items: [], isComplete: true };
+
   const whole = await search(client, text, pagesMax);
   const slash = text.indexOf("/");
   if (whole.items.length > 0 || slash < 1) return whole;
+
   const found = await search(client, text.slice(slash + 1), pagesMax);
   const items: SerialItem[] = [];
   for (const item of found.items) {
@@ -82,7 +84,8 @@ async function onlySerial(client: TaskClient, items: readonly SerialItem[]) {
 }
 
 export async function findSerial(client: TaskClient, text: string): Promise<SerialItem | undefined> {
-  return await onlySerial(client, (await findSerials(client, text)).items);
+  const { items } = await findSerials(client, text);
+  return await onlySerial(client, items);
 }
 
 export async function resolveSerial(client: TaskClient, text: string): Promise<SerialItem> {

@@ -14,7 +14,7 @@ export async function hasSessionEnded(client: TaskClient, record: Session): Prom
   return record.revoked || record.generation !== sessionGeneration || client.now() > record.until;
 }
 
-/** Undefined unless the key belongs to a session. */
+/** Fetches the proofs of a key's session, for `verifySession`. Undefined unless the key belongs to a session. */
 export async function proveSession(client: TaskClient, key: Uint8Array): Promise<SessionProof | undefined> {
   const use = await client.get(keys, key);
   if (use?.kind !== "session") return undefined;
@@ -25,7 +25,7 @@ export async function proveSession(client: TaskClient, key: Uint8Array): Promise
   };
 }
 
-/** Undefined unless the proof is recent, and the session has not ended. */
+/** Verifies the proofs, and returns the session. Undefined unless they are recent, and the session has not ended. */
 export async function verifySession(
   client: TaskClient,
   { id, head, entry }: SessionProof,

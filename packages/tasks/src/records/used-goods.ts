@@ -33,7 +33,7 @@ export type UsedGoods = ShipmentItem["goods"] & { readonly name?: string };
 export const UNCHECKED =
   "The node did not show the records of the goods, so their warnings could not be checked.";
 
-/** Undefined if the requester has stored something else than a list of operations. */
+/** Decodes the operations of a request. Undefined if the requester has stored anything but a list of operations. */
 export function operationsOf({ operations }: { readonly operations: Uint8Array }): readonly Op[] | undefined {
   const decoded = decode(requestedOperations(registry), operations);
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the registry's schema decodes only its own operations
@@ -132,6 +132,7 @@ async function provenWarned(client: TaskClient, used: readonly UsedGoods[]): Pro
   );
   const marked = ids.lot.filter((_, at) => refusalOfMarks(counts[at], undefined) !== undefined);
   const warned = new Set(marked.map((it) => idToText("lot", it)));
+
   const entries = new Map<string, Uint8Array | undefined>();
   for (const [at, unit] of (await client.getMany(publicUnits, ids.unit)).entries()) {
     const id = must(ids.unit[at], "a unit");
@@ -143,31 +144,34 @@ async function provenWarned(client: TaskClient, used: readonly UsedGoods[]): Pro
   return warned;
 }
 
-/** Recalls, failed inspections and the like. The node supplies the reasons, but cannot hide a mark. */
-async function markLines(client: TaskClient, used: readonly UsedGoods[]) {
-  const textOf = (it: UsedGoods) => idToText<string>(it.kind, it.id);
-  const warned = await provenWarned(client, used);
-  const warnings = await readWarnings(client.api, used.map(textOf));
+interface MarkLine {
+  readonly text: string;
+  readonly isResolved: boolean;
+}
 
-  const lines: { readonly text: string; readonly isResolved: boolean }[] = [];
+/**
+ * Describes each recall, failed inspection or other mark on the goods. The node supplies the reasons, which have no
+ * proof. It cannot hide a mark: goods with a proven mark get a line even if the node reports no open reason.
+ */
+async function describeMarks(client: TaskClient, used: readonly UsedGoods[]): Promise<readonly MarkLine[]> {
+  const textOf = (it: UsedGoods) => idToText<string>(it.kind, it.id);
+  const proven = await provenWarned(client, used);
+  const reported = await readWarnings(client.api, used.map(textOf));
+
+  const lines: MarkLine[] = [];
   for (const goods of used) {
-    const found = warningsOf(warnings, [textOf(goods)]);
-    const isHidden = warned.has(textOf(goods)) && found.every((it) => it.kind === "failureResolved");
-    if (found.length === 0 && !isHidden) continue;
+    const id = textOf(goods);
+    const reasons: MarkLine[] = warningsOf(reported, [id]).map((warning) => ({
+      text: describeWarning(warning),
+      isResolved: warning.kind === "failureResolved",
+    }));
+    if (proven.has(id) && reasons.every((it) => it.isResolved)) {
+      reasons.push({ text: "The ledger has a warning, but the node reports no reason.", isResolved: false });
+    }
+    if (reasons.length === 0) continue;
 
     const name = await nameOf(client, goods);
-    for (const warning of found) {
-      lines.push({
-        text: `${name}. ${describeWarning(warning)}`,
-        isResolved: warning.kind === "failureResolved",
-      });
-    }
-    if (isHidden) {
-      lines.push({
-        text: `${name}. The ledger has a warning, but the node reports no reason.`,
-        isResolved: false,
-      });
-    }
+    for (const { text, isResolved } of reasons) lines.push({ text: `${name}. ${text}`, isResolved });
   }
   return lines;
 }
@@ -183,7 +187,7 @@ export async function readGoodsWarnings(
   client: TaskClient,
   used: readonly UsedGoods[],
 ): Promise<GoodsWarnings> {
-  const marks = await markLines(client, used);
+  const marks = await describeMarks(client, used);
   const expired = await expiryLines(client, used);
   return {
     warnings: [...new Set([...marks.map((it) => printable(it.text)), ...expired])],

@@ -45,7 +45,7 @@ export async function submitForCompany(
     const earlier = await submit({ ...asking, build }).catch((error: unknown) =>
       error instanceof RequestFailed ? undefined : Promise.reject(error),
     );
-    if (earlier !== undefined) return await outcomeOf(client, step, earlier);
+    if (earlier !== undefined) return await requireApprovedReceipt(client, step, earlier);
   }
   let built: Awaited<ReturnType<BuildStep>> = [];
   const build = async () => {
@@ -56,7 +56,7 @@ export async function submitForCompany(
     return await submit({ ...step, build });
   } catch (error) {
     if (!needsApproval(error)) throw error;
-    return await outcomeOf(
+    return await requireApprovedReceipt(
       client,
       step,
       await submit({ ...asking, build: () => askFor(client, built, error) }),
@@ -120,7 +120,7 @@ async function askFor(
   });
 }
 
-async function outcomeOf(
+async function requireApprovedReceipt(
   client: StepContext,
   step: StepRequest,
   requested: StepReceipt,

@@ -323,6 +323,7 @@ export class TaskClient implements StepContext {
     const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
     const [api] = apis;
     if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+
     this.options = { ...options, trusted };
     this.api = api;
     // A client without a registered key reads as an outsider.
@@ -440,6 +441,7 @@ export class TaskClient implements StepContext {
     const wanted = code?.toUpperCase();
     const cached = this.formats.get(wanted ?? "");
     if (cached !== undefined) return cached;
+
     const record =
       wanted !== undefined && isCurrencyCode(wanted) ? await this.get(currencies, wanted) : undefined;
     if (wanted !== undefined && record !== undefined) {
@@ -447,6 +449,7 @@ export class TaskClient implements StepContext {
       this.formats.set(wanted, format);
       return format;
     }
+
     const codes = (await this.api.list(currencies, { signal: this.signal })).items.map((it) => it.id);
     if (wanted === undefined && codes.length === 1) return await this.currency(codes[0]);
     const advice = `Choose one of this network's currencies: ${codes.join(", ")}.`;
@@ -634,6 +637,11 @@ export class TaskClient implements StepContext {
     if (!(await run.bindTo(request))) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
   }
 
+  /**
+   * Signs a step unless the run has stored its transaction, submits it, and returns the proven receipt. It starts
+   * again after a refusal that waiting, a higher cost cap or another key can overcome. `refusal` is the code with
+   * which the ledger refused the key that the review chose, so another key is tried only once.
+   */
   private async submitStep(step: StepRequest, refusal?: string, retries = 0): Promise<StepReceipt> {
     const { chainId, signal, submitter } = this;
     const { for: actor, timeoutMs, review } = this.options;

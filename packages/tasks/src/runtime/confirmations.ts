@@ -21,6 +21,11 @@ interface OpenStep<Summary, Operations> {
 
 type Prepare<T> = () => Promise<T>;
 
+/**
+ * A task asks for confirmation while it builds a step, before the step's operations are known. This class queues
+ * those summaries, so that the user never confirms a step that its preview then refuses. A step's summaries are shown
+ * in order, and its `complete` and `check` run at most once.
+ */
 export class Confirmations<Summary, Operations> {
   private readonly open = new Set<OpenStep<Summary, Operations>>();
   private readonly hooks: Hooks<Summary, Operations>;

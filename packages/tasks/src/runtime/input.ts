@@ -33,7 +33,7 @@ function entriesOf(entries: Entries, name: string): readonly Entry[] {
   return [entries[name] ?? []].flat().filter((it) => it !== "");
 }
 
-/** False if the field depends on another field that has a different value. */
+/** Whether a field applies to these entries. It does, unless it depends on another field that has a different value. */
 export function applies(fields: Fields, name: string, entries: Entries): boolean {
   const condition = fields[name]?.options.condition;
   if (condition === undefined) return true;
@@ -154,6 +154,7 @@ export class TaskInput implements FieldContext {
         "Leave it out.",
       );
     }
+
     if (entries.length > 0) return await kind.parse(entries, this);
     if (defaultText !== undefined) return await kind.parse([defaultText], this);
     if (options.isInferred === true) return (await this.currency()).code;

@@ -79,6 +79,11 @@ export function storageName(value: unknown): string {
   return jsonDigest(value).slice(0, NAME_DIGITS);
 }
 
+/**
+ * Stores each signed step and each remembered value of a task under the run's id. Another attempt at the same request
+ * finds them, and sends the stored transaction instead of signing a new one. A step is signed again only after its
+ * transaction has provably failed, so it executes at most once, even with concurrent attempts.
+ */
 export class Run {
   /** The same for every attempt at the same request. */
   readonly id: string;

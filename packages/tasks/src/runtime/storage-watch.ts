@@ -55,21 +55,25 @@ export class StorageWatch {
     const { preview = true, onWarning } = client.options;
     if (!preview && (onWarning === undefined || Date.now() - this.readAt < READ_INTERVAL_MS)) return;
     this.readAt = Date.now();
+
     // A machine may not read the entries that are guessed from its owner's account.
     const storage =
       (step.account && (await readSenderStorage(client, step, step.account))) ??
       (await readSenderStorage(client, step));
     if (storage === undefined) return;
+
     const waitSeconds = preview ? storage.waitSeconds : 0;
     if (waitSeconds > WAIT_SECONDS_MAX) {
       if (await step.isSigned()) return;
       const details = { waitSeconds: `${waitSeconds}` };
       throw await explainRefusal(client, unsignedError("DAILY_BUDGET", { operation: undefined, details }));
     }
+
     const warnings = storageWarnings(storage);
     if (warnings.length > this.warningCount) for (const it of warnings) client.warn(it);
     this.warningCount = warnings.length;
     if (waitSeconds === 0) return;
+
     client.progress({ message: "Waiting for your storage budget to refill" });
     await client.sleep(waitSeconds * MS_PER_SECOND);
   }

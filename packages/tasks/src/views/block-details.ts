@@ -22,10 +22,12 @@ export async function readBlockDetails(
 ): Promise<BlockDetails> {
   const block = await api.block(height, { limit: 1, signal });
   if (!block.isFinal) return { block, proven: undefined };
+
   const { blocks, txids, anchor } = await api.txidsProof({ from: height, limit: 1, signal });
   const header = blocks[0]?.header;
   if (header?.height !== height) throw light.unproven(`got no proof of the block at height ${height}`);
   await verifyHeaders(light, [header], anchor);
+
   const isMatch =
     equalBytes(txidsDigest(light.chain, txids), header.txidsDigest) &&
     equalBytes(block.blockHash, header.blockHash) &&

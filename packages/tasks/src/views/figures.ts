@@ -22,7 +22,7 @@ export function total(values: readonly number[]): number {
   return values.reduce((sum, it) => sum + it, 0);
 }
 
-/** Undefined if the reader's role does not cover the metric. */
+/** A dashboard's totals for one metric. Undefined if the reader's role does not cover the metric. */
 export function totalsOf({ metrics }: Dashboard, metric: Metric) {
   return metrics.find((it) => it.name === metric)?.totals;
 }

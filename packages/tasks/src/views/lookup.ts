@@ -97,9 +97,11 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
   const lowercase = text.toLowerCase();
   if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
   if (entityOfId(lowercase) !== undefined) return [record(lowercase)];
+
   const hex = HASH_OR_KEY.exec(lowercase)?.[1];
   const bytes = hex === undefined ? undefined : hexToBytes(hex);
   if (bytes !== undefined) return await byHashOrKey(client, bytes);
+
   const height = Number(HEIGHT.exec(text)?.[1]);
   const prefixKind = entityOfKind(ID_PREFIX.exec(lowercase)?.[1] ?? "")?.idKind;
   // A number can also be a serial number, and "lot12" can be a name.

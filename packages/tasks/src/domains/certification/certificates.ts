@@ -147,7 +147,9 @@ async function producersOf(
   if (kind === "kit") return [];
   if (kind === "machine") return [(await client.require(machines, id)).owner];
   if (kind === "version") {
-    return [(await client.require(designs, (await client.require(designVersions, id)).design)).owner];
+    const { design } = await client.require(designVersions, id);
+    const { owner } = await client.require(designs, design);
+    return [owner];
   }
   const { maker, version } = await client.require(namedUnits, id);
   return [maker, ...(await producersOf(client, { kind: "version", id: version }))];

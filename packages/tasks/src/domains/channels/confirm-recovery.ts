@@ -26,10 +26,12 @@ async function findRecovery({ main, channel }: ChannelClients, id: Id<"chan">, f
   const { certificate: head } = await proveHead(chain);
   const set = new AnchoredSet(await readAnchor(channel, id), main.options.crypto ?? PORTABLE_CRYPTO);
   const earlier = await set.follow(chain, head.epoch);
+
   const { recovery } = set;
   if (recovery === undefined) {
     throw new InputError("the channel is not waiting for a recovery", "There is nothing to confirm.");
   }
+
   const { certificate } = recovery;
   if (bytesToHex(finalDigest(main.light.chain, certificate)) !== fingerprint.toLowerCase()) {
     throw new InputError(

@@ -119,14 +119,16 @@ async function termsOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisChan
   const { arbiter, modules = [] } = plan;
   const members = plan.requests.filter((it) => it.node !== undefined);
   await requireArbiter(main, arbiter, members);
+
   const chain = await main.get(chainSpace, SINGLETON_KEY);
   if (chain === undefined) throw main.light.unproven("the state has no chain record");
+
   const { epoch, validators } = main.light.trusted;
   const codes = new Set(plan.currencies.map((it) => it.toUpperCase()));
   return {
     main: { name: chain.name, genesis: chain.genesis, epoch, validators },
     arbiter,
-    anchorTimeout: await anchorTimeoutOf(main, plan),
+    anchorTimeout: await chooseAnchorTimeout(main, plan),
     currencies: await Promise.all([...codes].map((it) => main.currency(it))),
     members: members.map(({ participant, account }) => ({ key: participant.key, account })),
     modules,
@@ -146,6 +148,7 @@ async function requireArbiter(
     const advice = `Choose one of these: ${names.join(", ")}.`;
     throw new InputError(`${name} is not on the main chain's list of arbiters`, advice, "ROLE_MISSING");
   }
+
   const now = main.now();
   const dependent = await withProvenState(
     main,
@@ -153,11 +156,12 @@ async function requireArbiter(
     { isDenialAbsent: true },
   );
   if (dependent === undefined) return;
+
   const message = `the arbiter ${name} is not independent of the member ${await participantName(main, dependent.account)}`;
   throw new InputError(message, "Choose another arbiter.", "NOT_INDEPENDENT");
 }
 
-async function anchorTimeoutOf(main: TaskClient, { anchorTimeout }: ChannelPlan): Promise<Duration> {
+async function chooseAnchorTimeout(main: TaskClient, { anchorTimeout }: ChannelPlan): Promise<Duration> {
   const min = await main.parameter("anchorTimeoutMin");
   if (anchorTimeout === undefined) return min > DEFAULT_ANCHOR_TIMEOUT ? min : DEFAULT_ANCHOR_TIMEOUT;
   if (anchorTimeout >= min && anchorTimeout <= ANCHOR_TIMEOUT_MAX) return anchorTimeout;

@@ -48,6 +48,7 @@ export async function listChannels(
 /** Finds a channel by its id, an id prefix, or a name that only one channel has. */
 export async function resolveChannel(main: TaskClient, text: string): Promise<Id<"chan">> {
   if (text.startsWith("chan1")) return (await resolve(main, channels, text)).id;
+
   const named = await listChannels(main, (it) => it.name === text);
   const [only] = named;
   const name = JSON.stringify(text);
@@ -55,6 +56,7 @@ export async function resolveChannel(main: TaskClient, text: string): Promise<Id
     throw new InputError(`no channel is named ${name}`, "", "NOT_FOUND", { fix: suggest("channel.list") });
   }
   if (named.length === 1) return only.id;
+
   const choices = named.map(({ id, record }) => `${idToText("chan", id)}  ${record.status}`);
   throw new InputError(
     `${named.length} channels are named ${name}`,

@@ -29,7 +29,7 @@ export interface NodeReplacement {
   readonly replaces: Uint8Array;
 }
 
-async function membersOf(channel: TaskClient): Promise<ChannelLink["members"]> {
+async function requireMembers(channel: TaskClient): Promise<ChannelLink["members"]> {
   const link = await channel.get(channelLink, SINGLETON_KEY);
   if (link !== undefined) return link.members;
   throw new InputError(`${channel.chainId} is not a channel`, "", "CHANNEL_ONLY", {
@@ -50,7 +50,9 @@ export async function voteToAddMember(
     );
   }
 
-  const member = (await membersOf(channel)).find((it) => equalBytes(it.account, account) && !it.isRemoved);
+  const member = (await requireMembers(channel)).find(
+    (it) => equalBytes(it.account, account) && !it.isRemoved,
+  );
   const validator = await channel.get(validators, node.key);
   const isAdmitted = member && validator && equalBytes(validator.participant, member.participant);
   if (isAdmitted && validator.status !== "LEAVING") return { kind: "done" };
@@ -196,7 +198,7 @@ export const removeChannelMember = task({
   signsOn: (client, { channel }) => channelClientOf(client, channel),
   // The proposal and the vote have their own runs. A repeat reads from the ledger which of them is still needed.
   async execute(channel, { member: id }): Promise<MembershipChange> {
-    const members = await membersOf(channel);
+    const members = await requireMembers(channel);
     const member = members.find((it) => equalBytes(it.participant, id) || equalBytes(it.account, id));
     if (member === undefined) {
       const message = `${await participantName(channel, id)} is not a member of the channel`;

@@ -71,10 +71,12 @@ export class NodeChain implements RelayChain {
         await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
       );
     }
+
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);
     options.onSigned?.(ops);
+
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const { kind, code } = await this.submitter.submit(transaction, limits);
     return kind === "ok" ? undefined : (code ?? kind.toUpperCase());

@@ -116,6 +116,7 @@ export async function planRelay(options: PlanOptions): Promise<RelayPlan> {
     readMainState(options.main, options.id).catch(unreadable("main")),
     readChannelState(options.channel, options.id).catch(unreadable("channel")),
   ]);
+
   const state = { main, channel };
   for (const chain of CHAIN_NAMES) {
     if (state[chain]?.isFresh === false) {
@@ -125,6 +126,7 @@ export async function planRelay(options: PlanOptions): Promise<RelayPlan> {
       });
     }
   }
+
   if (main === undefined || channel === undefined) {
     return { state, steps: { main: [], channel: [] }, problems };
   }
@@ -156,15 +158,21 @@ class Planner {
     };
   }
 
+  /**
+   * Plans the steps for both chains: set changes and anchors, then closure, claims and transfers. A fork report is
+   * planned alone.
+   */
   async plan(): Promise<RelayPlan["steps"]> {
     const { transfersOnly, select = (_, pending) => pending } = this.options;
     // The fork check comes first, because a later anchor or set change would erase the evidence.
     if (!transfersOnly && this.accepts("main")) await this.planForkReport().catch(this.failed("channel"));
     if (this.steps.main.length > 0) return this.steps;
+
     for (const to of CHAIN_NAMES.filter((it) => this.accepts(it))) {
       await this.planSetChanges(to).catch(this.failed(otherChain(to)));
       if (!transfersOnly) this.planAnchor(to);
     }
+
     if (!transfersOnly) this.planClosure();
     await this.planClaims().catch(this.failed("channel"));
     for (const from of CHAIN_NAMES) {
@@ -233,11 +241,13 @@ class Planner {
     const { anchor } = this.state[to];
     const { value, proof, certificate } = this.state[otherChain(to)].head;
     const { anchorTimeout, status } = this.state.main.record.value;
+
     const time = value.header.time < now ? value.header.time : now;
     const cancelsRequest = to === "main" && status === "CLOSING" && now - time < anchorTimeout;
     const isDue =
       anchor.height === 0 || cancelsRequest || time - anchor.time >= anchorInterval(anchorTimeout);
     if (!isDue || certificate.height <= anchor.height) return;
+
     this.add(to, certificate, {
       kind: "anchor",
       op: op("channel.anchor", {

@@ -69,6 +69,11 @@ function retryName(to: ChainName, { kind, transfer }: RelayStep): string {
   return transfer === undefined ? `${kind} ${to}` : describeTransfer(transfer);
 }
 
+/**
+ * Relays between the main chain and one channel, in rounds. Each round plans from the current state of both chains,
+ * so a restart loses no work, and several relayers can run at once. A step that fails is retried after a delay that
+ * doubles up to a maximum.
+ */
 export class Relayer {
   private readonly options: RelayerOptions;
   /** The transfers and other steps whose last attempt failed. */
@@ -102,8 +107,10 @@ export class Relayer {
     for (const { transfer } of problems) {
       if (transfer !== undefined) this.postpone(describeTransfer(transfer));
     }
+
     const results: Results = { executed: [], superseded: 0, problems: [...problems] };
     await Promise.all(CHAIN_NAMES.map((to) => this.sendAll(to, steps[to], results)));
+
     for (const chain of CHAIN_NAMES) {
       if (problems.some((it) => it.chain === chain)) this.options[chain].useNextNode?.();
     }
@@ -122,6 +129,10 @@ export class Relayer {
       .slice(0, ROUND_TRANSFERS_MAX);
   }
 
+  /**
+   * Sends the validator set changes in order, and stops at one that it does not execute. The other steps follow in
+   * parallel.
+   */
   private async sendAll(to: ChainName, steps: readonly RelayStep[], results: Results): Promise<void> {
     for (const step of steps) if (step.kind === "validators" && !(await this.send(to, step, results))) return;
     await Promise.all(steps.filter((it) => it.kind !== "validators").map((it) => this.send(to, it, results)));

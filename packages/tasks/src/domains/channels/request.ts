@@ -272,6 +272,7 @@ export async function requireMainChainIdentity(
       "The organisation must be verified on the main chain, and sign its request with its account's current key.",
       "IDENTITY_MISMATCH",
     );
+
   if (record === undefined) throw mismatch("the account does not exist");
   if (record.status !== "VERIFIED") throw mismatch(`the account is ${record.status}`);
   if (!equalBytes(record.key, entry.key)) throw mismatch(`${bytesToHex(entry.key)} is not the account's key`);

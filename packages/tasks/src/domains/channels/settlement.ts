@@ -121,7 +121,7 @@ export const settleChannel = task({
 
       const isRuling = channelRole(record, await main.me()) === "arbiter";
       const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
-      const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
+      const payouts = (await dividePools(subject, division)).filter((it) => it.amount > 0);
       requireWholePool(subject, payouts);
 
       const lines = payouts.map(async ({ account, amount, currency }) =>
@@ -203,7 +203,7 @@ export const claimChannelPool = task({
   report: "Proved the balances. They divide the pool, unless the members agree or the arbiter rules.",
 });
 
-async function payoutsOf(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
+async function dividePools(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
   const { main, id, pools } = subject;
   if (division.by === "amounts") return division.payouts;
   if (division.by === "deposits") return pools.flatMap((it) => payoutsByDeposits(it.currency.code, it));
@@ -223,7 +223,8 @@ async function payoutsByBalances({ main, id, record, pools }: Subject) {
   for (const { currency, amount, deposits } of pools.filter((it) => it.amount > 0)) {
     const claims = moneyOwed(record.accounts, deposits, await proveBalances(main, id, currency.code));
     const total = claims.reduce((sum, it) => sum + it.net, 0);
-    const [owned, pool] = [total, amount].map((it) => formatMoney(it, currency));
+    const owned = formatMoney(total, currency);
+    const pool = formatMoney(amount, currency);
     if (total === 0) {
       throw new InputError(
         `no member has ${currency.code} in the channel`,

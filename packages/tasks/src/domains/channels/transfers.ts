@@ -166,9 +166,11 @@ async function sendTransfer(
     },
     { isLast: false },
   );
+
   const { kind, seq } = receipt.event("channel.transferSent");
   const sent = await source.get(sentTransfers, { channel: id, seq });
   if (sent === undefined) throw new ClientError("EVENTS_WITHHELD", kind, "the transaction succeeded");
+
   const isKnown = input.sendOnly || sent.status !== "PENDING";
   const status = isKnown ? sent.status : await awaitOutcome(clients, id, { from, seq });
   return { txid: receipt.txid, seq, deadline: sent.deadline, status };

@@ -18,6 +18,7 @@ export async function trustChannelNode(
   const [{ name }, anchor] = await Promise.all([main.require(channels, id), main.get(channelAnchors, id)]);
   if (anchor === undefined) throw main.light.unproven("the channel has no anchor");
   const { chainId, epoch, validators } = anchor;
+
   const claimed = await node.call(getChallenge);
   if (claimed.chainId !== chainId) {
     throw new InputError(
@@ -26,6 +27,7 @@ export async function trustChannelNode(
       "WRONG_CHAIN",
     );
   }
+
   // The channel's own trust period is private, so the main chain's applies.
   const expiry = {
     confirmedAt: anchor.time,

@@ -173,6 +173,7 @@ export const disputeContract = task({
       const { contract: id } = input;
       const contract = await client.require(contracts, id);
       const { terms, fees } = contract;
+
       const term = durationInWords(await client.parameter("rulingTerm"));
       const side = equalBytes(await client.me(), terms.provider) ? "provider" : "customer";
       const label = `The arbiter's fee, ${fees[side] === undefined ? "which you prepay now" : "already prepaid"}`;

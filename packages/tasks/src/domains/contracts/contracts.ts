@@ -434,8 +434,10 @@ export async function exportRightOfUse(
   const { unit, customer: holder } = terms;
   const fix = status === "SUSPENDED" ? suggest("trade.contract.fund", idToText("ctrt", id)) : undefined;
   requireStatus(`contract ${shortId("ctrt", id)}`, status, ["ACTIVE"], "It grants no right of use.", fix);
+
   if (challenge !== undefined) await requireActingAs(client, [holder], "answer a lock's challenge");
   const answer = challenge === undefined ? undefined : { challenge, holder, signer: await client.signer() };
+
   // N-150: the node must not replay an older right.
   const minHeight = (await client.light.readHead()).header.height;
   const file = await fetchRightOfUse(client.api, client.chainId, unit, answer);

@@ -94,6 +94,7 @@ async function measureDesign(client: TaskClient, { file, unit: confirmed }: Draf
     }
     return { stated: { format }, geometry: undefined, mesh };
   }
+
   const unit = confirmed ?? measurements.unit ?? "mm";
   const geometry = inMillimetres(measurements, unit);
   if (confirmed === undefined && likelyUnit(measurements) !== unit) {

@@ -85,7 +85,14 @@ export async function readDesignPage(client: TaskClient, id: Id<"vers">): Promis
     findProcess(client, id),
   ]);
   return {
-    ...{ version, design, metadata, ancestors, royalties, offer, bill, process },
+    version,
+    design,
+    metadata,
+    ancestors,
+    royalties,
+    offer,
+    bill,
+    process,
     files: attached,
     content: record,
     access: record?.plainDigest && (await client.get(accessTerms, { kind: "version", id })),

@@ -246,7 +246,7 @@ async function contentRecord(client: TaskClient, version: Id<"vers">): Promise<F
 }
 
 /** A file can be attached to only one version, so a revision stores its own records of the public files. */
-async function copiesOf(client: TaskClient, version: Id<"vers">, role: "image" | "terms") {
+async function copyPublicFiles(client: TaskClient, version: Id<"vers">, role: "image" | "terms") {
   const copies: FileInput[] = [];
   for (const attached of (await versionFiles(client, version)).filter((it) => it.role === role)) {
     const { mediaType, plainDigest } = await client.require(files, attached.file);
@@ -301,8 +301,8 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     licence: input.licence ?? metadata?.licence,
     licenceFile:
       input.licenceFile ??
-      (input.licence === undefined ? (await copiesOf(client, id, "terms"))[0] : undefined),
-    images: input.images ?? (await copiesOf(client, id, "image")),
+      (input.licence === undefined ? (await copyPublicFiles(client, id, "terms"))[0] : undefined),
+    images: input.images ?? (await copyPublicFiles(client, id, "image")),
     policy,
     price: input.price ?? kept("price", previous.price),
     accessFee: input.accessFee ?? kept("access fee", terms?.fee?.amount, terms?.fee?.currency),
@@ -333,11 +333,13 @@ export const addDesignFile = task({
   async execute(client, { version: id, file }, run) {
     await requireNotPart(client, id);
     await client.readModel(file);
+
     const digest = await documentDigest(file);
     const version = await client.require(designVersions, id);
     const { isDirect } = (await contentRecord(client, id)) ?? {};
     const upload = { ...file, digest, isPublic: version.policy === "open", isDirect };
     const role = equalBytes(digest, version.contentDigest) ? "content" : "representation";
+
     if (role === "content" || version.representations.some((it) => equalBytes(it, digest))) {
       await requireOwnDesign(client, version.design);
     } else {
@@ -346,6 +348,7 @@ export const addDesignFile = task({
         op("design.addRepresentation", { version: id, digest, salt: await saltWhenUsable() }),
       );
     }
+
     const stored = await storeFile(client, upload, run);
     await run.submit("attach", () =>
       op("file.attach", { file: stored.id, subject: { kind: "version", id }, role }),

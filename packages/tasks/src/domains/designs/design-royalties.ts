@@ -149,8 +149,8 @@ function ancestorsOf(client: TaskClient, { parents }: Derivation): Promise<State
   return withProvenState(client, (state) => {
     const ids = new Map(parents.map((it) => [bytesToKey(it.version), it.version]));
     for (const id of ids.values()) {
-      for (const it of state.get(designVersions, id)?.parents ?? []) {
-        ids.set(bytesToKey(it.version), it.version);
+      for (const parent of state.get(designVersions, id)?.parents ?? []) {
+        ids.set(bytesToKey(parent.version), parent.version);
       }
     }
     if (ids.size > ANCESTORS_MAX) throw lineageTooLarge();

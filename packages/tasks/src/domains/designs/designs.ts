@@ -140,7 +140,7 @@ export const assignShare = task({
     versionReport(input.version, `Assigned your share of ${shown.version} to ${shown.to}.`),
 });
 
-/** D-11. */
+/** D-11: the caller confirms that it is an author of a design. */
 export const confirmAuthorship = task({
   name: "design.confirm",
   operations: ["design.confirm"],

@@ -146,6 +146,7 @@ export const takeLicence = task({
 async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, quota: number): Promise<void> {
   const { policy } = await client.require(designVersions, version);
   if (policy === "licensed") return;
+
   const title = await quotedTitle(client, version);
   const id = idToText("vers", version);
   if (policy === "open") {
@@ -153,6 +154,7 @@ async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, qu
       fix: suggest("file.download", id),
     });
   }
+
   const owner = await participantName(client, await ownerOf(client, version));
   const values = { grantee: shortId("acct", await client.me()), quota: `${quota}` };
   throw new InputError(

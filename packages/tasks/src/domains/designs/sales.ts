@@ -64,6 +64,7 @@ export const createDesignSale = task({
           "Share the keys with the offer.",
         );
       }
+
       await client.confirmNow({
         title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
         lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
@@ -74,6 +75,7 @@ export const createDesignSale = task({
             : `The offer gives ${buyer} no keys, so ${buyer} cannot check the encrypted files before paying.`,
         ],
       });
+
       await prepareKeysForSale(client, design, sharesKeys ? to : undefined);
       return () => op("design.offer", { design, to, price, until: client.after(validFor) });
     }),

@@ -39,7 +39,8 @@ export const challengeFile = task({
   async execute(client, { file, ...statement }, run) {
     const stored = await submitWithDocument(client, run, reasonDocument(statement), async (digest) => {
       const request = await challengeableRequest(client, file);
-      const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
+      const challenged = await liveFile(client, file);
+      const owner = await fileOwnerOf(client, challenged.record);
       return { readers: [owner], ops: op("file.challenge", { request, digest }) };
     });
     const request = stored.receipt.event("file.challenged").request;
@@ -109,7 +110,8 @@ export const ruleOnFile = task({
     const statement = reasonDocument(reasons);
     const digest = await documentDigest(statement);
     const record = await client.require(fileRequests, request);
-    const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);
+    const challenged = await liveFile(client, record.file);
+    const owner = await fileOwnerOf(client, challenged.record);
 
     await run.submit("rule", async () => {
       await requireArbiter(client, request, record);

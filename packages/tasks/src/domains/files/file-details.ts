@@ -74,7 +74,7 @@ export interface FileUse {
   readonly role: Attachment["role"] | undefined;
 }
 
-/** Undefined if the file belongs to no design or kit. */
+/** The version that a file belongs to, and its role there. Undefined if the file belongs to no design or kit. */
 export async function fileUseOf(client: TaskClient, { id, record }: FileRef): Promise<FileUse | undefined> {
   const subject = record.attachedTo;
   if (subject === undefined) return undefined;

@@ -53,7 +53,7 @@ export async function ownEncryptedFile(client: TaskClient, id: Id<"file">): Prom
 }
 
 /** The version or kit whose fee and restriction cover the file. */
-async function licensedSubjectOf(client: TaskClient, id: Id<"file">): Promise<FileSubject> {
+async function requireLicensedSubject(client: TaskClient, id: Id<"file">): Promise<FileSubject> {
   const { record } = await ownEncryptedFile(client, id);
   if (record.attachedTo !== undefined && (await isLicensed(client, record))) return record.attachedTo;
   throw new InputError(
@@ -163,7 +163,7 @@ export const restrictFile = task({
     }
     const [standard, kind] = makers ? ([makers, "certificate"] as const) : ([machines, "machine"] as const);
     await run.submitOnly(async () => {
-      const subject = await licensedSubjectOf(client, file);
+      const subject = await requireLicensedSubject(client, file);
       return op("file.restrict", { subject, restriction: standard && { kind, standard } });
     });
   },
@@ -192,7 +192,7 @@ export const setFileFee = task({
   },
   execute: (client, { file, amount, currency }, run) =>
     run.submitOnly(async () => {
-      const subject = await licensedSubjectOf(client, file);
+      const subject = await requireLicensedSubject(client, file);
       return op("file.setFee", { subject, fee: amount === 0 ? undefined : { amount, currency } });
     }),
   report: ({ input, shown }) =>

@@ -112,9 +112,11 @@ export async function needsRekey(
 ): Promise<boolean> {
   const custody = await client.get(fileCustody, file);
   if (custody === undefined) return false;
+
   const { key } = await client.require(participants, await client.me());
   if (!custody.ownerCopies.some((it) => equalBytes(it.key, key))) return true;
   if (custody.threshold === 0) return false;
+
   const { threshold, members } = current ?? (await currentCustodians(client));
   const holdersOf = (all: Custodians["members"]) =>
     all
@@ -139,7 +141,7 @@ export async function versionsOf(
   return found;
 }
 
-async function encryptedFilesOf(client: TaskClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
+async function findEncryptedFiles(client: TaskClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
   const found: FileRef[] = [];
   for (const version of await versionsOf(client, design)) {
     for (const { file: id } of (await client.get(attachments, { kind: "version", id: version.id })) ?? []) {
@@ -161,7 +163,7 @@ async function ownEncryptedFiles(client: TaskClient): Promise<readonly FileRef[]
     if (equalBytes(await fileOwnerOf(client, file.record), me)) own.set(bytesToKey(file.id), file);
   }
   for (const design of await findMine(client, designs, (it) => equalBytes(it.owner, me))) {
-    for (const file of await encryptedFilesOf(client, design.id)) own.set(bytesToKey(file.id), file);
+    for (const file of await findEncryptedFiles(client, design.id)) own.set(bytesToKey(file.id), file);
   }
   return [...own.values()].sort((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
@@ -227,7 +229,7 @@ async function reencryptAllFiles(client: TaskClient): Promise<{ readonly files: 
 
 /** F-13: nobody could give a buyer the key of such a file after the sale. */
 export async function hasDirectFiles(client: TaskClient, design: Id<"dsgn">): Promise<boolean> {
-  return (await encryptedFilesOf(client, design)).some((it) => it.record.isDirect);
+  return (await findEncryptedFiles(client, design)).some((it) => it.record.isDirect);
 }
 
 /** Gives `buyer` a copy of each key. Without one, renews stale shares, because a buyer then needs the custodians. */
@@ -236,7 +238,7 @@ export async function prepareKeysForSale(
   design: Id<"dsgn">,
   buyer: Id<"acct"> | undefined,
 ): Promise<void> {
-  const failures = await changeEach(client, await encryptedFilesOf(client, design), async (file) => {
+  const failures = await changeEach(client, await findEncryptedFiles(client, design), async (file) => {
     if (buyer !== undefined || (await needsRekey(client, file))) await shareKeyAgain(client, file, buyer);
   });
   for (const it of failures) client.warn(`The buyer may get no key for ${it}.`);
@@ -244,10 +246,10 @@ export async function prepareKeysForSale(
 
 /** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
 export async function rekeyBoughtFiles(client: TaskClient, design: Id<"dsgn">): Promise<void> {
-  const bought = await encryptedFilesOf(client, design);
-  for (const it of await changeEach(client, bought, (file) => shareKeyAgain(client, file))) {
+  const bought = await findEncryptedFiles(client, design);
+  for (const failure of await changeEach(client, bought, (file) => shareKeyAgain(client, file))) {
     client.warn(
-      `You own the design, but could not take over the key of ${it}. Rekey the file later, or ask the seller for the file.`,
+      `You own the design, but could not take over the key of ${failure}. Rekey the file later, or ask the seller for the file.`,
     );
   }
 }
@@ -261,7 +263,7 @@ export async function requireReadableFiles(client: TaskClient, design: Id<"dsgn"
       problems.push(`Version ${record.seq} has no stored design file.`);
     }
   }
-  for (const file of await encryptedFilesOf(client, design)) {
+  for (const file of await findEncryptedFiles(client, design)) {
     if ((await verifiedOwnKey(client, file)) === undefined) {
       problems.push(`The offer gives you no key that decrypts ${shortId("file", file.id)}.`);
     }

@@ -78,10 +78,12 @@ async function makeOffer(client: TaskClient, offer: Offer, run: Run) {
     const terms = { amount: offer.amount ?? receivable.amount, price, repayment, hasRecourse };
     const deal = { ...terms, currency: invoice.currency };
     if (repayment !== undefined) await requireFinancier(client, to);
+
     const name = await participantName(client, to);
     const expiry = client.after(offer.expires);
     const until = expiry < invoice.dueAt ? expiry : invoice.dueAt;
     const kept = receivable.amount - terms.amount;
+
     await client.confirm({
       title: `Offer ${name} ${repayment === undefined ? "" : "a pledge of "}your part of ${await describeInvoice(client, invoice)}`,
       lines: [

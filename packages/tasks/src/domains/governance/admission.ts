@@ -44,14 +44,17 @@ export async function supportAction(client: TaskClient, action: Action): Promise
     if (lacksVotes && !isApprovedBy(record, me)) {
       await voteOnProposal(client, { proposal: id, approves: true });
     }
-    const outcome = await outcomeOf(client, id);
+    const outcome = await readOutcome(client, id);
     if (outcome.kind === "done") return outcome;
     if (isOwn || record.closesAt - client.now() >= halfTerm) lasting ??= outcome;
   }
-  return lasting ?? (await outcomeOf(client, (await openProposal(client, { action })).proposal));
+  if (lasting !== undefined) return lasting;
+
+  const opened = await openProposal(client, { action });
+  return await readOutcome(client, opened.proposal);
 }
 
-async function outcomeOf(client: TaskClient, proposal: Id<"prop">): Promise<MembershipChange> {
+async function readOutcome(client: TaskClient, proposal: Id<"prop">): Promise<MembershipChange> {
   const record = await waitForProposal(client, proposal);
   if (record.status === "EXECUTED") return { kind: "done" };
   if (record.status === "OPEN") {

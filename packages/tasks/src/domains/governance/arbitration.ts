@@ -44,7 +44,10 @@ export const caseField = field
   .parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) })
   .positional();
 
-/** Undefined if the case is not waiting for an arbiter, or if the caller may not see its draw. */
+/**
+ * Reads the draw of a case's arbiter. Undefined if the case is not waiting for one, or if the caller may not see the
+ * draw.
+ */
 export function readDraw(client: TaskClient, key: ArbitrationCase): Promise<ArbiterDraw | undefined> {
   return getIfReadable(client, arbiterDraws, key);
 }

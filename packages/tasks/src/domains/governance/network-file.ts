@@ -136,10 +136,10 @@ function firstDuplicate(values: readonly string[]): string | undefined {
 }
 
 function requireCompatible(requests: readonly FounderRequest[], network: string): void {
-  for (const it of requests) {
-    if (it.network !== network || isJoining(it)) {
+  for (const request of requests) {
+    if (request.network !== network || isJoining(request)) {
       throw new InputError(
-        `the request of ${it.name} is for ${isJoining(it) ? "the running network" : "the network"} ${it.network}`,
+        `the request of ${request.name} is for ${isJoining(request) ? "the running network" : "the network"} ${request.network}`,
         "All founders must name the same new network in their requests.",
         "WRONG_CHAIN",
       );
@@ -195,12 +195,14 @@ function requireOnlyFounders({ genesis: { body }, peers, envelopes }: NetworkFil
     const defect = nameDefectOf(name);
     if (defect !== undefined) throw invalid(`the name ${JSON.stringify(name)} ${defect}`);
   }
+
   // The list omits the fund. Under another name, it would receive the payments that are sent to that name.
   if (!hasEntry(participants, fundEntryOf(body.name, body.fund))) {
     throw invalid("the name or the details of the community fund were changed");
   }
   const names = participants.map((it) => nameKey({ hasher: portableHasher }, it.name ?? ""));
   if (firstDuplicate(hex(names)) !== undefined) throw invalid("two participants have the same name");
+
   if (!isSameSet(hex(peers.map((it) => it.key)), hex(validators.map((it) => it.key)))) {
     throw invalid("the peers are not exactly the validators of the genesis");
   }

@@ -33,7 +33,8 @@ export async function listParameters(client: TaskClient): Promise<readonly Param
 }
 
 export async function readParameter(client: TaskClient, name: ParameterName): Promise<ParameterRow> {
-  return await parameterRow(client, name, (await client.parameter("fastPeriods")) === 1);
+  const hasFastPeriods = (await client.parameter("fastPeriods")) === 1;
+  return await parameterRow(client, name, hasFastPeriods);
 }
 
 async function parameterRow(client: TaskClient, name: ParameterName, isFast: boolean): Promise<ParameterRow> {

@@ -23,7 +23,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { parkedSubjects } from "./parked-timers.ts";
 
-/** Undefined unless the action sets a known parameter. */
+/** The parameter that an action sets, and its new value as text. Undefined unless it sets a known parameter. */
 export function parameterChangeOf(
   action: Action,
 ): { readonly name: ParameterName; readonly value: string } | undefined {

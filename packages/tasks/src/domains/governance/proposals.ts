@@ -188,6 +188,7 @@ export async function submitProposal(
       const action = await actionOf();
       const me = await client.me();
       if (!isLimitRequest(action, me)) await requireVoter(client);
+
       const pending = (await rivalProposals(client, action)).find(
         ({ record }) => record.action.kind === action.kind && equalBytes(record.proposer, me),
       )?.id;
@@ -199,11 +200,13 @@ export async function submitProposal(
           { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
         );
       }
+
       // The period stays below the limit, in case this clock is ahead of the validators' clocks.
       const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
       const closesAt = client.after(votingPeriod ?? Duration.of(longest));
       const title = `Propose: ${await describeAction(client, action)}`;
-      await client.confirm({ title, ...(await outlookOf(client, action)) });
+      const outlook = await outlookOf(client, action);
+      await client.confirm({ title, ...outlook });
       return op("proposal.open", { action, closesAt });
     },
     options,

@@ -148,9 +148,12 @@ export const showProposals = read({
   input: { status: statusField(Object.keys(PROPOSAL_STATUSES)), ...PERIOD_FIELDS },
   async load(client, { status, ...period }) {
     const rows: (Found<"prop", Proposal> & { readonly action: string })[] = [];
-    for (const it of await listProposals(client)) {
-      if (isInPeriod(period, it.record.openedAt) && (status === undefined || it.record.status === status)) {
-        rows.push({ ...it, action: await describeAction(client, it.record.action) });
+    for (const proposal of await listProposals(client)) {
+      if (
+        isInPeriod(period, proposal.record.openedAt) &&
+        (status === undefined || proposal.record.status === status)
+      ) {
+        rows.push({ ...proposal, action: await describeAction(client, proposal.record.action) });
       }
     }
     return rows;

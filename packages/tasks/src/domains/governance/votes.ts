@@ -121,9 +121,11 @@ export const voteOnProposal = task({
           "WRONG_STATUS",
         );
       }
+
       if (!actionRuleOf(record.action).veto) await requireVoter(client);
       const isMemberVote = asMember || !(await isVoter(client));
       await requireNewVote(client, proposal, record, { approves, isMemberVote });
+
       const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
       const { lines, notes } = await outlookOf(client, record.action, proposal);
       const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];

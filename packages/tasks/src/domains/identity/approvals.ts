@@ -81,10 +81,13 @@ export async function missingGrant(
 ): Promise<InputError | undefined> {
   const member = effects.length > 0 ? await client.holderOf(await client.publicKey()) : undefined;
   if (member === undefined || equalBytes(member, company)) return undefined;
+
   const staff = (await staffMember(client, company, member))?.staff;
   if (!staff?.roles.includes("approver")) return undefined;
+
   const missing = effects.filter((it) => useGrants(staff, client.now(), [it]).ungranted);
   if (missing.length === 0) return undefined;
+
   const by = await participantName(client, company);
   return new InputError(
     printable(`your grants do not cover: ${missing.map(effectText).join(", ")}`),
@@ -147,7 +150,8 @@ const APPROVAL_INPUT = {
 
 /** The request names its company, so a staff member need not. */
 async function companyClient(client: TaskClient, { approval }: { readonly approval: Id<"aprq"> }) {
-  return await clientFor(client, (await client.require(approvalRequests, approval)).company);
+  const { company } = await client.require(approvalRequests, approval);
+  return await clientFor(client, company);
 }
 
 export const approveRequest = task({

@@ -175,7 +175,7 @@ export const reinstateParticipant = task({
   report: async ({ client, input }) => `Reinstated ${await participantName(client, input.participant)}.`,
 });
 
-/** I-1. */
+/** I-1: a registrar verifies a participant. */
 export const verifyParticipant = task({
   name: "participant.verify",
   operations: ["participant.verify"],
@@ -196,7 +196,7 @@ export const verifyParticipant = task({
 
 const otherField = field.participant("Other participant").positional();
 
-/** I-4. */
+/** I-4: records that participants are affiliated. */
 export const affiliateParticipants = task({
   name: "participant.affiliate",
   operations: ["participant.affiliate"],

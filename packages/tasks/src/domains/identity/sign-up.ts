@@ -126,6 +126,7 @@ async function detailsOf(client: TaskClient, input: SignUpInput): Promise<Applic
   const { business, signer, server, confirmation } = input;
   const { name, country } = checkProfile(input);
   const registrar = server.participant;
+
   if (business !== undefined) {
     const legalId = business.legalId ?? name;
     const request = { name, country, legal: legalId, registrar, signer: () => Promise.resolve(signer) };
@@ -135,6 +136,7 @@ async function detailsOf(client: TaskClient, input: SignUpInput): Promise<Applic
     });
     return { kind: "business", name, country, legalId, roles: [...new Set(business.roles)], proof, recovery };
   }
+
   const salt = crypto.getRandomValues(new Uint8Array(PERSON_SALT_BYTES));
   const legalDigest = personDigest({ salt, name, email: confirmation.email });
   const proof = await client.proofs.firstKey(signer, { legalDigest, name: undefined, country }, registrar);

@@ -71,7 +71,10 @@ export async function listSecrets(
   return latest;
 }
 
-/** False for a visitor, a session key, and a participant that has not set up messages. */
+/**
+ * Whether the client has the message keys that saving a secret needs. False for a visitor, a session key, and a
+ * participant that has not set up messages.
+ */
 export async function canSaveSecrets(client: TaskClient): Promise<boolean> {
   return client.options.key !== undefined && (await findKeyring(client)) !== undefined;
 }

@@ -7,7 +7,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { viewerOf } from "../../runtime/input.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 
-/** False for another company's part. */
+/** Whether the version's bill is waiting for the caller's approval. False for another company's part. */
 export async function needsBillApproval(client: TaskClient, version: Id<"vers">): Promise<boolean> {
   if (!(await getIfReadable(client, bills, version))?.isUnapproved) return false;
   return (await viewerOf(client)).isMe(await ownerOf(client, version));

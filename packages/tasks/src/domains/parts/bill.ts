@@ -110,15 +110,17 @@ export const setBill = task({
     run.submitOnly(async () => {
       const { unit } = await requirePart(client, input.part);
       const per = input.per === undefined ? baseUnitsOf(unit) : quantityIn(input.per, unit);
+
       const lines: BillLine[] = [];
       for (const it of input.lines ?? []) lines.push(await parseLine(client, it, per));
-      for (const it of input.optional ?? []) {
-        lines.push({ ...(await parseLine(client, it, per)), isOptional: true });
+      for (const entry of input.optional ?? []) {
+        lines.push({ ...(await parseLine(client, entry, per)), isOptional: true });
       }
-      for (const it of input.installed ?? []) {
-        lines.push({ ...(await parseLine(client, it, per)), isInstalled: true });
+      for (const entry of input.installed ?? []) {
+        lines.push({ ...(await parseLine(client, entry, per)), isInstalled: true });
       }
       for (const it of input.materials ?? []) lines.push({ ...materialLine(parseMaterial(it)), per });
+
       if (lines.length > BILL_LINES_MAX) {
         throw new InputError(
           `the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`,
@@ -126,6 +128,7 @@ export const setBill = task({
         );
       }
       if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
+
       const stored = input.laterRevisions ? await withLaterRevisions(client, lines) : lines;
       return op("part.setBill", { version: input.part, lines: stored });
     }),
@@ -140,8 +143,8 @@ async function withLaterRevisions(
   lines: readonly BillLine[],
 ): Promise<readonly BillLine[]> {
   const changed: BillLine[] = [];
-  for (const it of lines) {
-    changed.push((await namesOwnPart(client, it)) ? { ...it, acceptsRevisions: true } : it);
+  for (const line of lines) {
+    changed.push((await namesOwnPart(client, line)) ? { ...line, acceptsRevisions: true } : line);
   }
   return changed;
 }

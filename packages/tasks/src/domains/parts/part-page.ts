@@ -49,6 +49,7 @@ export async function readPartPage(client: TaskClient, id: Id<"vers">) {
     client.get(partOutputs, id).catch(ignoreDenial),
     part.hiddenName && findConfidential(client, owner, part.hiddenName),
   ]);
+
   const boughtAs = await Promise.all(sources.map((it) => describeSource(client, it)));
   const madeBy = await Promise.all(
     outputs.map(

@@ -105,7 +105,11 @@ export const createPart = task({
   output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
 
-async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefined): Promise<string> {
+async function requirePartName(
+  client: TaskClient,
+  part: Part,
+  file: Id<"file"> | undefined,
+): Promise<string> {
   if (part.hiddenName === undefined) return part.name;
   const name = file && (await readConfidential(client, file))[partLabel(part)];
   if (name === undefined) throw new InputError("the part's hidden name cannot be read", "Enter the name.");
@@ -182,12 +186,14 @@ export const revisePart = task({
   async execute(client, input, run) {
     const { part, version: previous, nameFile } = await readPartPage(client, input.part);
     await requireOwnDesign(client, previous.design);
+
     const bill = input.omitsBill ? undefined : await billToCopy(client, input.part);
     const revised = {
       ...part,
       revision: input.revision,
-      name: input.name ?? (await nameOf(client, part, nameFile)),
+      name: input.name ?? (await requirePartName(client, part, nameFile)),
     };
+
     const options = { currency: previous.currency, hidesNames: part.hiddenName !== undefined };
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
     if (bill !== undefined) {

@@ -27,14 +27,16 @@ import {
 
 /** The proven address of the issuer's server, if it has one. */
 export async function bankServerOf(client: TaskClient, currency: string): Promise<string | undefined> {
-  return await serverOf(client, (await client.require(currencies, currency)).issuer);
+  const { issuer } = await client.require(currencies, currency);
+  return await serverOf(client, issuer);
 }
 
 async function requireBankServer(client: TaskClient, currency: string): Promise<string> {
   const url = await bankServerOf(client, currency);
   if (url !== undefined) return url;
-  const issuer = await participantName(client, (await client.require(currencies, currency)).issuer);
-  const advice = `Contact its issuer, ${issuer}.`;
+
+  const { issuer } = await client.require(currencies, currency);
+  const advice = `Contact its issuer, ${await participantName(client, issuer)}.`;
   throw new InputError(`${currency} cannot be paid in or out by bank transfer`, advice, "NO_BANK_SERVER");
 }
 
@@ -46,6 +48,7 @@ export async function verifyPayInDetails(
 ): Promise<void> {
   const [me, { issuer }] = await Promise.all([client.me(), client.require(currencies, currency)]);
   const session = await verifySession(client, proof);
+
   const message = payInDigest(client.chainId, details);
   const isMine = equalBytes(details.account, me) && details.reference === payInReference(me);
   const isCurrent = details.currency === currency && client.now() <= details.until;
@@ -55,6 +58,7 @@ export async function verifyPayInDetails(
     sessionOperations("bank").every((it) => session.ops.includes(registry.operation(it).number)) &&
     portableVerifier.verify({ algorithm: "ed25519", publicKey: session.key, message, signature });
   if (isMine && isCurrent && isSigned) return;
+
   throw new InputError(
     "the bank details could not be verified",
     `Do not send any money. Check this device's clock, or contact the issuer of ${currency}.`,
@@ -86,6 +90,7 @@ export async function readPayInInstructions(
     response: signedPayInDetails,
   });
   await verifyPayInDetails(client, currency, signed);
+
   const { holder, iban, bic, reference, testBank } = signed.details;
   const { decimals } = await client.currency(currency);
   const amount = minorUnits === undefined ? undefined : formatDecimal(minorUnits, decimals);

@@ -210,13 +210,13 @@ async function planChanges(
         "QUANTITY_EXCEEDED",
       );
     }
-    for (const it of allocate(available, quantity)) {
-      const lot = label === "Consume" ? await getIfReadable(client, lots, it.lot) : undefined;
-      const shortage = lot ? await describeShortage(client, it.lot, lot, it.quantity) : "";
-      portions.push(it);
+    for (const portion of allocate(available, quantity)) {
+      const lot = label === "Consume" ? await getIfReadable(client, lots, portion.lot) : undefined;
+      const shortage = lot ? await describeShortage(client, portion.lot, lot, portion.quantity) : "";
+      portions.push(portion);
       lines.push({
         label: `${label} ${name}`,
-        value: `${formatMeasurement(it.quantity, material.unit)} of ${shortId("lot", it.lot)}${shortage}`,
+        value: `${formatMeasurement(portion.quantity, material.unit)} of ${shortId("lot", portion.lot)}${shortage}`,
       });
     }
   }
@@ -230,6 +230,7 @@ async function amend(client: TaskClient, run: Run, input: Input, findOutput: () 
     const returned = await planChanges(client, output, input.returned, "Return");
     const lines = [...added.lines, ...returned.lines];
     if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
+
     const batch = output.batch && (await client.get(batches, output.batch));
     await client.confirm({
       title: `Correct the inputs of ${batch ? `batch ${batch.number}` : `job ${shortId("job", output.job)}`}`,

@@ -392,6 +392,7 @@ export const inspectUnits = task({
     const { characteristics } = await client.require(designVersions, version);
     const results = compareWithTolerances(characteristics, input.measurements ?? []);
     const verdict = verdictOf(results, defect);
+
     // A typing mistake could cause a FAIL.
     const confirm = async (_: unknown, remaining: readonly InspectedUnit[]) => {
       if (verdict === "PASS") return;

@@ -199,12 +199,14 @@ async function stepsAfter(
   const { order, made, quantity, type, status } = await client.require(jobs, id);
   const job = idToText("job", id);
   const units = { units: serial ?? "SERIAL" };
+
   if (made < quantity) return [suggest("production.job.finish", job)];
   if (type === "test") {
     return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
   }
   if (status === "RUNNING") return [{ ...suggest("production.job.close", job), by: "its maker" }];
   if (order === undefined) return [suggest("unit.seal.attach", undefined, units)];
+
   const { terms } = await client.require(orders, order);
   const name = idToText("ordr", order);
   const by = terms.inspector && (await participantName(client, terms.inspector));

@@ -57,9 +57,11 @@ export async function findOpenLots(client: TaskClient, where: (lot: Lot) => bool
     (it.bestBefore === undefined || it.bestBefore > client.now()) &&
     where(it);
   const found: Found<"lot", Lot>[] = [];
-  for (const it of await findMine(client, lots, isUsable)) {
-    const batch = it.record.batch && (await client.get(batches, it.record.batch));
-    if (batch?.failure === undefined || (await isResolvedOn(client, it.id, batch.failure))) found.push(it);
+  for (const candidate of await findMine(client, lots, isUsable)) {
+    const batch = candidate.record.batch && (await client.get(batches, candidate.record.batch));
+    if (batch?.failure === undefined || (await isResolvedOn(client, candidate.id, batch.failure))) {
+      found.push(candidate);
+    }
   }
   return found;
 }
@@ -68,8 +70,8 @@ export async function findOpenLots(client: TaskClient, where: (lot: Lot) => bool
 export async function stockLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
   const isInBill = acceptedBy(lines);
   const stock: StockLot[] = [];
-  for (const it of await findOpenLots(client, (lot) => lines.length === 0 || isInBill(lot))) {
-    stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
+  for (const openLot of await findOpenLots(client, (lot) => lines.length === 0 || isInBill(lot))) {
+    stock.push({ ...openLot, isRecalled: await isLotMarked(client, openLot.id) });
   }
   return stock;
 }

@@ -34,7 +34,7 @@ async function isPartContent(client: TaskClient, version: Id<"vers">, content: D
   );
 }
 
-async function contentOf(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
+async function resolveContent(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations, part } = await client.require(designVersions, version);
   if (content === undefined) return contentDigest;
   if (part !== undefined) return content;
@@ -117,7 +117,7 @@ async function start(client: TaskClient, run: Run, job: Id<"job">, content: Dige
   const signer = await machineSigner(client, machineOfJob(await client.require(jobs, job)));
   const build = async () => {
     const { version } = await requireJob(client, job, ["OPEN"]);
-    return op("job.start", { job, content: await contentOf(client, version, content) });
+    return op("job.start", { job, content: await resolveContent(client, version, content) });
   };
   await run.submit("start", build, { signer });
   return { job };
@@ -152,7 +152,7 @@ export const startJob = task({
         purpose.kind === "order"
           ? (await client.require(orders, purpose.order)).terms.version
           : purpose.version;
-      await contentOf(client, version, content);
+      await resolveContent(client, version, content);
     });
     if ((await run.isSigned("start")) || (await client.require(jobs, job)).status === "OPEN") {
       return await start(client, run, job, content);

@@ -28,6 +28,7 @@ async function readReceipts(client: TaskClient, received: readonly Id<"lot">[], 
   );
   const items = [...new Map(pages.flatMap((it) => it.items).map((it) => [JSON.stringify(it), it])).values()];
   const isComplete = received.length <= DELIVERIES_MAX && pages.every((it) => it.isComplete);
+
   const reader = items.some((it) => it.outsideSupplier) && (await readerOf(client));
   const partners = reader && equalBytes(reader, owner) ? await PartnerList.read(client) : undefined;
   const rows = items.map((it) => ({

@@ -200,6 +200,7 @@ export const inspectLot = task({
     const id = idToText("lot", lot);
     const decide = suggest("production.lot.decide", id);
     const recall = suggest("service.recall.affected", id);
+
     if ((await client.require(lots, lot)).left === 0) {
       return {
         message: `${goods} failed. It is empty, so only its earlier splits and products get the warning.`,
@@ -209,6 +210,7 @@ export const inspectLot = task({
     if (verdict === "FAIL") {
       return { message: `${goods} failed, and went into quarantine.`, next: [decide, recall] };
     }
+
     const [failure] = await unresolvedFailures(client, lot);
     if (failure === undefined) {
       return { message: `${goods} passed.`, next: await releaseSuggestions(client, lot) };

@@ -68,11 +68,13 @@ async function describe(client: Reader, { lot, code }: MarkedLot): Promise<strin
   const name = `lot ${shortId("lot", lot)}`;
   if (code === "LOT_BLOCKED") return `${name} contains blocked material`;
   if (code === "RECALLS_PENDING") return `the ledger is still copying recalls to ${name}`;
+
   const notices: Recall[] = [];
   for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot })) {
     notices.push({ ...it.record, reason: describeMark(it.record, it.decision) });
   }
   if (notices.length === 0) return `${name} still has the mark of a withdrawn recall`;
+
   const reasons = [...Map.groupBy(notices, (it) => idToText("acct", it.issuer)).values()].flatMap((all) => {
     const shown = all.slice(0, ISSUER_REASONS_MAX).map((it) => it.reason);
     return all.length > shown.length ? [...shown, `${all.length - shown.length} more by that issuer`] : shown;
@@ -89,9 +91,9 @@ export async function acknowledgeLots(
 ): Promise<number | undefined> {
   const { found, marks } = await readMarks(client, used);
   if (found.length === 0) return undefined;
-  for (const it of found) {
-    if (it.code !== "LOT_RECALLED") {
-      throw new InputError(await describe(client, it), ADVICE[it.code], it.code);
+  for (const markedLot of found) {
+    if (markedLot.code !== "LOT_RECALLED") {
+      throw new InputError(await describe(client, markedLot), ADVICE[markedLot.code], markedLot.code);
     }
   }
   // The step checks this too, but a job may take a licence before it is opened.

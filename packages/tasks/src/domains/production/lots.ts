@@ -152,6 +152,7 @@ export const createLot = task({
       const programme = await programmeFor(client, input);
       const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
       const quantity = quantityIn(input.quantity, unit);
+
       const left =
         programme === undefined
           ? quantity
@@ -163,6 +164,7 @@ export const createLot = task({
           "CAPACITY_EXCEEDED",
         );
       }
+
       const producedAt = await productionTime(client, input.produced);
       const bestBefore = input.shelfLife === undefined ? undefined : addNanos(producedAt, input.shelfLife);
       const fields = { class: input.material, unit, quantity, producedAt, bestBefore, digest };
@@ -426,19 +428,25 @@ async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lo
   const isMarked = await Promise.all(held.map((it) => isLotMarked(client, it.id)));
   const released = isMarked.includes(false) ? held.filter((_, at) => !isMarked[at]) : held;
   const ids = released.map((it) => it.id);
+
   const notes = await checkedWarningLines(
     client,
     ids.map((it) => idToText("lot", it)),
   );
   if (notes.length === 0 && held.length === 1) return ids;
+
   const lines: SummaryLine[] = [];
-  for (const it of held) {
-    const outcome = released.includes(it) ? "" : ", which has a warning and stays in quarantine";
-    const value = `${formatMeasurement(it.record.left, it.record.unit)}${outcome}`;
+  for (const heldLot of held) {
+    const outcome = released.includes(heldLot) ? "" : ", which has a warning and stays in quarantine";
+    const value = `${formatMeasurement(heldLot.record.left, heldLot.record.unit)}${outcome}`;
     // Only their ids distinguish several lots of one batch.
-    const number = held.length === 1 && (await batchNumberOf(client, it.record));
-    lines.push({ label: number ? `Batch ${number}` : await lotLabel(client, it.id, it.record), value });
+    const number = held.length === 1 && (await batchNumberOf(client, heldLot.record));
+    lines.push({
+      label: number ? `Batch ${number}` : await lotLabel(client, heldLot.id, heldLot.record),
+      value,
+    });
   }
+
   const title = `Release ${await describeLot(client, ...ids)}${notes.length > 0 ? " despite a warning" : ""}`;
   await client.confirm({ title, lines, notes });
   return ids;

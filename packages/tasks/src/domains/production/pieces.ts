@@ -143,7 +143,8 @@ async function readPieces(client: TaskClient, id: Id<"lot">) {
         throw client.light.unproven("the pieces do not match the lot");
       }
       for (const piece of slice.pieces.slice(0, last - from + 1)) {
-        found.push({ ...piece, lot: id, batch, position: from++ });
+        found.push({ ...piece, lot: id, batch, position: from });
+        from += 1;
       }
     }
   }
@@ -176,6 +177,7 @@ export async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], 
   const serialised = ids.filter((_, at) => records[at]?.positions !== undefined);
   const read = serialised.length > 0 ? serialised : ids;
   const pieces = (await Promise.all(read.map((it) => readPieces(client, it)))).flat();
+
   const bySerial = new Map(pieces.map((it) => [it.serial, it]));
   const byPosition = new Map(pieces.map((it) => [`${it.batch} ${it.position}`, it]));
   const byLabel = (text: string) => {
@@ -184,6 +186,7 @@ export async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], 
     const piece = byPosition.get(`${label.piece.batch} ${label.piece.position}`);
     return piece && equalBytes(piece.secret, label.piece.secret) ? piece : undefined;
   };
+
   return expandSerials(texts).map((text) => {
     const piece = bySerial.get(text) ?? byLabel(text);
     if (piece !== undefined) return piece;

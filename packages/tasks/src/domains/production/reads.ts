@@ -68,6 +68,7 @@ export const showStock = read({
     const revisions = revisionsOf(part ?? "");
     const query = { owner: await client.me(), part: version?.id, revisions, batchNumber, status } as const;
     const { batches, next } = await readStock(client, { ...query, since, until }, limit, cursor);
+
     const idsOf = (all: readonly StockLot[]) => all.map((it) => idToText("lot", it.id));
     const warnings = await readWarnings(client.api, idsOf(batches.flat()));
     const rows = batches.map((all) => {
@@ -75,11 +76,17 @@ export const showStock = read({
       const { id, number, record } = must(stock[0], "a batch's oldest lot");
       const { version: ofPart, class: material, unit } = record;
       return {
-        ...{ id, number, version: ofPart, material, unit, lots: stock.map((it) => it.id) },
+        id,
+        number,
+        version: ofPart,
+        material,
+        unit,
+        lots: stock.map((it) => it.id),
         ...totalsOf(stock.map((it) => it.record)),
         warnings: warningsOf(warnings, idsOf(stock)),
       };
     });
+
     const order = new Intl.Collator("en", { numeric: true });
     const items = (await withItemNames(client, rows)).toSorted(
       (a, b) => order.compare(a.item, b.item) || order.compare(a.number ?? "", b.number ?? ""),

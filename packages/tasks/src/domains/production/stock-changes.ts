@@ -153,10 +153,10 @@ export async function coveredInputs<Input extends { readonly lot: Id<"lot"> }>(
 ): Promise<readonly Input[]> {
   const named = isByName ? await getIfReadable(client, lots, id) : undefined;
   const found: Input[] = [];
-  for (const it of inputs) {
-    const record = named?.batch && (await getIfReadable(client, lots, it.lot));
+  for (const input of inputs) {
+    const record = named?.batch && (await getIfReadable(client, lots, input.lot));
     const isOfBatch = named && record && (await ofSameBatch(client, named, [{ record }])).length > 0;
-    if (equalBytes(it.lot, id) || isOfBatch) found.push(it);
+    if (equalBytes(input.lot, id) || isOfBatch) found.push(input);
   }
   return found;
 }
@@ -169,9 +169,9 @@ export function totalOf(portions: readonly { readonly quantity: number }[]): num
 export function allocate(available: LotQuantities, wanted: number): LotQuantities {
   const portions: LotQuantity[] = [];
   let missing = wanted;
-  for (const it of available) {
-    const quantity = Quantity.of(it === available.at(-1) ? missing : Math.min(missing, it.quantity));
-    if (quantity > 0) portions.push({ lot: it.lot, quantity });
+  for (const source of available) {
+    const quantity = Quantity.of(source === available.at(-1) ? missing : Math.min(missing, source.quantity));
+    if (quantity > 0) portions.push({ lot: source.lot, quantity });
     missing -= quantity;
   }
   return portions;
@@ -358,7 +358,7 @@ export async function takeWanted(
   return allocate(available, quantity);
 }
 
-/** Empty for raw material, and for a batch without a number. */
+/** The number of a lot's batch. Empty for raw material, and for a batch without a number. */
 export async function batchNumberOf(client: TaskClient, { batch }: Lot): Promise<string> {
   return (batch && (await client.get(batches, batch))?.number) ?? "";
 }

@@ -204,21 +204,26 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
   const candidates = await findOwnLots(client, ({ version, class: name }) =>
     version ? versions.some((it) => it !== undefined && equalBytes(it, version)) : name === record.class,
   );
+
   const shelf = new Map([[idToText("lot", id), { isFound: false }]]);
   const ofBatch = new Set(await ofSameBatch(client, record, candidates));
   const others: OwnLot[] = [];
   // A lot is newer than its sources, so one pass is enough.
-  for (const it of candidates) {
-    if (equalBytes(it.id, id)) continue;
-    const { parents, status, left, lost } = it.record;
-    const found = parents.length === 0 ? await getIfReadable(client, foundStock, it.id) : undefined;
+  for (const candidate of candidates) {
+    if (equalBytes(candidate.id, id)) continue;
+
+    const { parents, status, left, lost } = candidate.record;
+    const found = parents.length === 0 ? await getIfReadable(client, foundStock, candidate.id) : undefined;
     const sources = (found ? [found.counted] : parents).map((lot) => shelf.get(idToText("lot", lot)));
-    if (!ofBatch.has(it) && (sources.length === 0 || sources.includes(undefined))) continue;
+    const comesFromShelf = sources.length > 0 && !sources.includes(undefined);
+    if (!ofBatch.has(candidate) && !comesFromShelf) continue;
+
     const isFound = found !== undefined || sources.some((source) => source?.isFound);
-    shelf.set(idToText("lot", it.id), { isFound });
+    shelf.set(idToText("lot", candidate.id), { isFound });
+
     if (!COUNTABLE.includes(status) || left + lost === 0) continue;
-    if (isFound) others.unshift(it);
-    else others.push(it);
+    if (isFound) others.unshift(candidate);
+    else others.push(candidate);
   }
   return others;
 }
@@ -227,13 +232,15 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
 async function surplusLotsOf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
   const { lots: ids = [] } = (await client.get(stockSurpluses, surplusKeyOf(id, record))) ?? {};
   const surplus: OwnLot[] = [];
-  for (const it of ids) {
-    const lot = await getIfReadable(client, lots, it);
+  for (const lotId of ids) {
+    const lot = await getIfReadable(client, lots, lotId);
     if (lot === undefined || !equalBytes(lot.owner, record.owner)) continue;
-    const source = lot.parents[0] ?? (await client.get(foundStock, it))?.counted;
+    const source = lot.parents[0] ?? (await client.get(foundStock, lotId))?.counted;
     if (source === undefined || !equalBytes(source, id)) continue;
-    if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) surplus.unshift({ id: it, record: lot });
-    surplus.unshift(...(await surplusLotsOf(client, { id: it, record: lot })));
+    if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) {
+      surplus.unshift({ id: lotId, record: lot });
+    }
+    surplus.unshift(...(await surplusLotsOf(client, { id: lotId, record: lot })));
   }
   return surplus;
 }

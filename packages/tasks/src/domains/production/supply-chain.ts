@@ -143,11 +143,13 @@ class ChainBuilder {
     const quantity = kind === "deliveredOutside" ? (kept ?? edge.quantity) : edge.quantity;
     const next = edge.record === undefined ? undefined : this.nodeOf(edge.record);
     const company = this.companyOf(goods, edge, direction === "forward" ? "customer" : "supplier");
+
     const stops = [goods, next, company].flatMap((it) => it?.key ?? []);
     const path = direction === "forward" ? stops : stops.toReversed();
     for (const [at, to] of path.slice(1).entries()) {
       this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
     }
+
     // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
     if (company?.kind !== "customer" || kept === 0) return;
     const held = quantity && Math.min(quantity, kept ?? quantity);
@@ -251,6 +253,7 @@ async function traceSources(client: TaskClient, roots: readonly string[], limit:
   const trace = (from: readonly string[]) =>
     traceFrom(client, { roots: from }, { limit, direction: "backward" });
   const used = await trace(roots);
+
   const me = await readerOf(client);
   const bought = [...used.nodes.values()]
     .filter((it) => it.outsideSupplier !== undefined && !roots.includes(it.id))
@@ -260,6 +263,7 @@ async function traceSources(client: TaskClient, roots: readonly string[], limit:
   const entries = [...new Set(batches?.values())].flatMap((it) =>
     it.entries.map((id) => idToText("lot", id)),
   );
+
   const others = await trace(entries.filter((it) => !used.nodes.has(it)).slice(0, limit));
   const deliveries = [...others.nodes].filter(([, it]) => it.outsideSupplier !== undefined);
   return { ...used, nodes: new Map([...used.nodes, ...deliveries]) };

@@ -107,10 +107,12 @@ export async function findBatches(client: TaskClient, text: string) {
   const found = (await preferUnreversed(client, [...all])).toReversed();
   const ids = found.map((it) => it.id);
   const reported = await reportedBatchesOf(client, ids);
+
   const texts = ids.map((it) => idToText("lot", it));
   const isOwn = (at: number) => reported[at] !== texts[at];
   const hasOwn = ids.some((_, at) => isOwn(at));
   const keys = hasOwn ? reported : await provenBatchesOf(client, ids);
+
   const isWanted = ({ record }: (typeof found)[number], at: number) =>
     hasOwn ? isOwn(at) : !record.parents.some((it) => texts.includes(idToText("lot", it)));
   const wanted = found.flatMap((it, at) => (isWanted(it, at) ? [{ ...it, key: keys[at] }] : []));
@@ -141,7 +143,7 @@ async function startOfLots(
  * A recall can start here, so the node must not be able to choose other goods. A lot does not list the pieces that
  * were used or lost, so the proof for those shows only that the lot has used or lost some of the batch.
  */
-async function ownLotOf(client: TaskClient, piece: PieceToken): Promise<Id<"lot"> | undefined> {
+async function findOwnLot(client: TaskClient, piece: PieceToken): Promise<Id<"lot"> | undefined> {
   const { lot } = await withinRateLimit(() => client.api.piece(piece));
   if (lot === undefined) return undefined;
   const { batch, positions = [], consumed, lost } = await client.require(lots, lot);
@@ -156,7 +158,7 @@ async function startOfPiece(
   direction: TraceDirection,
 ): Promise<Start> {
   if ((await client.get(batches, piece.batch)) === undefined) return { roots: [] };
-  const lot = (await ownLotOf(client, piece)) ?? piece.batch;
+  const lot = (await findOwnLot(client, piece)) ?? piece.batch;
   const places = [
     idToText("lot", piece.batch),
     idToText("lot", lot),
@@ -232,16 +234,20 @@ async function findStart(client: TaskClient, text: string, options: TraceOptions
   const lot = idFromText("lot", text);
   if (!isRejection(lot)) return await startOfLots(client, [lot], options);
   if (/^(?:job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
+
   const label = await resolveBatchLabel(client, text);
   if (label !== undefined) {
     return "piece" in label
       ? await startOfPiece(client, label.piece, direction)
       : await startOfLots(client, [label.batch], options);
   }
+
   const named = await startOfName(client, text, options);
   if (named.roots.length > 0) return named;
+
   const item = isStartProven ? undefined : await findSerial(client, text);
   if (item !== undefined) return await startOfItem(client, item, direction);
+
   try {
     return { roots: [idToText("unit", (await resolveUnit(client, text)).id)] };
   } catch (error) {
@@ -258,10 +264,12 @@ async function findPosition(client: TaskClient, { roots }: Start, piece: string)
       "Give its serial number alone, or the id of the lot that held it.",
     );
   }
+
   const batch = (await client.get(lots, lot).catch(ignoreDenial))?.batch ?? lot;
   const { items } = await findSerials(client, piece);
   const known = items.find((it) => it.batch !== undefined && equalBytes(it.batch, batch))?.position;
   if (known !== undefined) return known;
+
   // The maker knows the pattern, and so also the pieces that have become units.
   const seed = await client.get(pieceSeeds, lot).catch(ignoreDenial);
   if (seed?.serials.kind === "pattern") {
@@ -354,7 +362,9 @@ function independentRoots(
     const queue = [root];
     for (const id of queue) {
       for (const { record = "" } of nodes.get(id)?.edges ?? []) {
-        if (!reached.has(record) && reached.add(record)) queue.push(record);
+        if (reached.has(record)) continue;
+        reached.add(record);
+        queue.push(record);
       }
     }
     return true;

@@ -340,7 +340,10 @@ async function returnedArrivals(
   return arrivals;
 }
 
-/** False if the goods have a warning, or if the caller may not release goods, as a warehouse role may not. */
+/**
+ * Releases the lots from quarantine. Returns false if the goods have a warning, or if the caller may not release
+ * goods, as a warehouse role may not.
+ */
 async function release(client: TaskClient, run: Run, lots: readonly Id<"lot">[]): Promise<boolean> {
   for (const lot of lots) if (await isLotMarked(client, lot)) return false;
   try {

@@ -195,6 +195,7 @@ async function withCodes(
   if (ssccs.length > blank.length) {
     throw new InputError(`got ${ssccs.length} SSCCs, but need only ${blank.length}`, "Check the packing.");
   }
+
   const given = [...packages.map((it) => it.sscc), ...ssccs].sort((a, b) => a.localeCompare(b));
   const repeated = given.find((it, at) => it !== "" && it === given[at + 1]);
   if (repeated) {
@@ -204,6 +205,7 @@ async function withCodes(
       "SSCC_USED",
     );
   }
+
   const codes = [...ssccs, ...(await newSsccs(client, blank.length - ssccs.length, prefix))];
   const assigned = new Map(blank.map((it, at) => [it, must(codes[at], "a code")]));
   const coded = (it: Pallet["cases"][number]) => ({ ...it, sscc: assigned.get(it) ?? it.sscc });

@@ -179,8 +179,8 @@ export function packBySize(goods: readonly Goods[], perPallet: Measurement, perC
       const cases: Pallet["cases"][number][] = [];
       pallets.push({ ...pallet, cases });
       checkPackageCounts(pallets.length, caseCount);
-      for (const it of perCase ? divide(goods, pallet.contents, perCase) : []) {
-        cases.push(it);
+      for (const packed of perCase ? divide(goods, pallet.contents, perCase) : []) {
+        cases.push(packed);
         caseCount += 1;
         checkPackageCounts(pallets.length, caseCount);
       }

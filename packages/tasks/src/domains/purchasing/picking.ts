@@ -254,9 +254,9 @@ class Picker {
       );
     }
 
-    for (const it of stock) {
-      const taken = Math.min(it.free, missing);
-      await this.take(it, taken);
+    for (const source of stock) {
+      const taken = Math.min(source.free, missing);
+      await this.take(source, taken);
       missing -= taken;
     }
   }

@@ -69,11 +69,13 @@ async function processedPart(client: TaskClient, stock: readonly Lot[], newPart:
   if (new Set(stock.map((it) => `${it.version} ${it.class} ${it.unit}`)).size > 1) {
     throw new InputError("the goods are of several parts", "Receive each part separately.", "AMBIGUOUS");
   }
+
   const version = newPart ?? sent;
   const record = version && (await client.require(designVersions, version));
   if (!version || !record?.part || !equalBytes(await ownerOf(client, version), await client.me())) {
     throw new InputError("the new batch must be of your own part", "Name such a part.", "NOT_YOURS");
   }
+
   const part = await versionTitle(client, version);
   if (unitOfVersion(record) !== unit) {
     throw new InputError(

@@ -107,6 +107,7 @@ export function linesField(hint: string, orderOf: (context: FieldContext) => Pro
         'Write PART=QUANTITY, as in "R100K=5000".',
       );
     }
+
     const { client } = context;
     const order = await orderOf(context);
     const part = await parsePart(name.trim(), context, order);

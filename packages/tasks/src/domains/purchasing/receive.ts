@@ -173,9 +173,11 @@ async function receiveFromMember(
 ) {
   refuseNewBatch(input, "a member's shipment");
   refuseFields(FIELDS, input, ["serials", "reason"], "a member's shipment");
+
   const receipt = await run.submitOnly(
     async () => await buildReceipt(client, { ...input, shipment: await find() }),
   );
+
   const { shipment } = receipt.event("shipment.received");
   const items = receipt.eventsOf("shipment.itemReceived");
   const isComplete = items.every((it) => it.accepted === it.quantity);

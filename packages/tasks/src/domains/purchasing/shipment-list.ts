@@ -65,7 +65,12 @@ function memberShipments(
   return async (after) => {
     if (OUTSIDE_STATUSES.includes(status ?? "")) return NOTHING;
     const { items, next } = await client.api.search(shipments, {
-      ...{ party: me, q: search, since, until, after, limit: SOURCE_PAGE_ROWS },
+      party: me,
+      q: search,
+      since,
+      until,
+      after,
+      limit: SOURCE_PAGE_ROWS,
       roles: role === "any" ? [] : [role],
       statuses: status === undefined ? [] : [status],
     });

@@ -316,7 +316,12 @@ function requireNoObjections({ shipment, acknowledgeWarnings }: ReceiptInput, ob
 }
 
 /** Adds what the stated lines and scans leave out, and replaces the receiver's own part numbers. */
-async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shipment, packing: Packing) {
+async function completeFindings(
+  client: TaskClient,
+  input: ReceiptInput,
+  shipment: Shipment,
+  packing: Packing,
+) {
   const expected = expectedInShipment(shipment, packing);
   const translate = async (texts: readonly string[] = []) => {
     const translated: string[] = [];
@@ -373,7 +378,7 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
   const shipment = await client.require(shipments, input.shipment);
   const packing = await readPacking(client, shipment);
   if (packing.problem !== undefined) client.warn(packing.problem);
-  const found = differencesOf(packing, await findingsOf(client, input, shipment, packing));
+  const found = differencesOf(packing, await completeFindings(client, input, shipment, packing));
 
   const { lines, accepted } = acceptedItems(shipment, packing, found);
   const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);

@@ -52,6 +52,7 @@ async function ownPrefix(client: TaskClient, given: string | undefined): Promise
     const record = isCompanyPrefix(prefix) ? await client.get(companyPrefixes, prefix) : undefined;
     return record !== undefined && equalBytes(record.holder, me);
   };
+
   if (given !== undefined) {
     if (await isOwn(given)) return given;
     throw new InputError(
@@ -60,10 +61,12 @@ async function ownPrefix(client: TaskClient, given: string | undefined): Promise
       "PREFIX_UNCONFIRMED",
     );
   }
+
   const hasCodes = (it: Shipment) => equalBytes(it.sender, me) && it.ssccs.length > 0;
   const earlier = await linkedRecords(client, shipments, idToText("acct", me), hasCodes).next();
   const [sscc = ""] = earlier.done ? [] : earlier.value.record.ssccs;
   for (const prefix of leadingPrefixes(sscc.slice(1))) if (await isOwn(prefix)) return prefix;
+
   throw new InputError(
     "each pallet and case needs an SSCC",
     "Give your GS1 Company Prefix, or your own SSCCs.",

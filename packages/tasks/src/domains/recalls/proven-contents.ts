@@ -16,7 +16,7 @@ import type { SupplyChain } from "../production/supply-chain.ts";
 
 const PARALLEL_READS = 8;
 
-/** Undefined if the id is of another kind, or if the caller may not read the record. */
+/** Reads a record by the text of its id. Undefined if the id is of another kind, or the caller may not read it. */
 async function read<Kind extends IdKind, Value>(
   client: TaskClient,
   kind: Kind,
@@ -70,6 +70,8 @@ export async function withoutProof(
 ): Promise<readonly string[]> {
   const proven = new Set([...firstLots, ...roots.map((it) => it.key)]);
   for (const { key } of roots) for (const id of await shippedGoods(client, key)) proven.add(id);
+
+  // Search backwards from the candidates, and collect the links from each record to its inputs.
   const links: { readonly input: string; readonly output: string }[] = [];
   const queue = candidates.filter((it) => !proven.has(it));
   const seen = new Set([...proven, ...candidates]);
@@ -83,6 +85,8 @@ export async function withoutProof(
     }
   };
   while (queue.length > 0) await Promise.all(queue.splice(0, PARALLEL_READS).map(follow));
+
+  // Spread the proof forwards along the links. The loop also visits the ids that it adds to the set.
   const byInput = Map.groupBy(links, (it) => it.input);
   for (const id of proven) for (const { output } of byInput.get(id) ?? []) proven.add(output);
   return candidates.filter((it) => !proven.has(it));

@@ -6,7 +6,7 @@ import { requireOwnVersion } from "../../records/design-lookup.ts";
 import { ownDesignField } from "../designs/design-fields.ts";
 import { licenceReport, submitLicence, unitsField, VALID_FOR } from "../designs/licence-terms.ts";
 
-/** RM-1. */
+/** RM-1: grants a licence to remanufacture units of a design. */
 export const grantRemanufacture = task({
   name: "design.licence.grant-remanufacture",
   operations: ["licence.grantRemanufacture"],

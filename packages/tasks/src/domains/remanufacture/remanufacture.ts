@@ -72,7 +72,7 @@ function workFields(defaultTerm: string) {
 
 type Work = "remanufactured" | "reconditioned" | "repaired";
 
-async function warrantyTermsOf(
+async function chooseWarrantyTerms(
   client: TaskClient,
   { version }: PublicUnit,
   work: Work,
@@ -187,7 +187,7 @@ export const remanufactureUnit = task({
       const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
         chooseLicence(client, unit.version),
         chooseInstrument(client, input.instrument),
-        warrantyTermsOf(client, unit, "remanufactured", input),
+        chooseWarrantyTerms(client, unit, "remanufactured", input),
       ]);
 
       const lines = [
@@ -228,7 +228,7 @@ function refurbishment(
       submitWithDocument(client, run, input.report, async (digest) => {
         // A service organisation may not read the unit's private record.
         const unit = await client.require(namedUnits, id);
-        const warranty = await warrantyTermsOf(client, unit, work, input);
+        const warranty = await chooseWarrantyTerms(client, unit, work, input);
         const notes = ["The passport will show this work permanently."];
         await client.confirm({
           title: `Label ${unit.serial} as ${work}`,

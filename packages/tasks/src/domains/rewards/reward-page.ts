@@ -86,8 +86,8 @@ export async function readRewardPage(
     findRelated(client, rewardClaims, idToText("rwrd", id), (it) => equalBytes(it.reward, id)),
   ]);
   const claims: DescribedClaim[] = [];
-  for (const it of found) {
-    claims.push({ ...it, currency: record.currency, work: await describeWork(client, it.record.work) });
+  for (const claim of found) {
+    claims.push({ ...claim, currency: record.currency, work: await describeWork(client, claim.record.work) });
   }
   claims.sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
   return { rateLines, termNotes, claims };

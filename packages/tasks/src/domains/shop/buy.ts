@@ -94,13 +94,15 @@ export const buyPart = task({
     const address = { name, street, postcode, town, country };
     const salt = await run.remember("address salt", newAddressSalt);
     const digest = addressDigest(address, salt);
+
     if (input.file !== undefined) await refuseManagedAccount(client, "order a part from its own file");
-    const source = await sourceOf(client, input);
+    const source = await resolveSource(client, input);
     const receipt = await run.submit(PAYMENT_STEP, async () => [
       ...(ticket === undefined ? [] : [await ticketRemoval(client, ticket)]),
       await prepareOrder(client, run, input, source, digest),
     ]);
     const { order } = receipt.event("order.placed");
+
     client.progress({ message: "Sending your address to the maker" });
     if ((await managedAccountOf(client)) === undefined) await sendAddress(client, order, address, salt);
     else await sendAddressAsManaged(client, run, order, address, salt);
@@ -118,7 +120,7 @@ export async function mayHavePaid(client: TaskClient): Promise<boolean> {
   return await client.isSigned(await client.runId(buyPart.name, undefined), PAYMENT_STEP);
 }
 
-async function sourceOf(client: TaskClient, { version, file, unit }: BuyInput): Promise<Source> {
+async function resolveSource(client: TaskClient, { version, file, unit }: BuyInput): Promise<Source> {
   if (version === undefined && file !== undefined) return { own: await ownGoods(client, file, unit) };
   if (version !== undefined && (file ?? unit) === undefined) return { version };
   throw new InputError(
@@ -181,12 +183,14 @@ async function chooseQuote(client: TaskClient, input: BuyInput, { part }: Goods)
   if (card !== undefined && maker !== undefined) {
     throw new InputError("both a maker and a rate card are given", "Leave out one of them.");
   }
+
   const market = await (card === undefined ? Market.load(client, where) : Market.ofCard(client, card));
   const [best] = await market.quotes(part, input, 1);
   if (best === undefined) {
     const name = maker === undefined ? card && "this maker" : await participantName(client, maker);
     throw noQuoteError(market.obstacle(part, input), input, name);
   }
+
   if (best.dueNow <= (maxDueNow ?? best.dueNow) && best.card.revision === (revision ?? best.card.revision)) {
     return best;
   }

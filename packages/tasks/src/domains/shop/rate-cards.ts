@@ -50,9 +50,9 @@ function cardField(fits: (card: RateCard) => boolean) {
     where: (it, { isMe }) => isMe(it.maker) && fits(it),
     display: async (id, { client }) => (await client.require(rateCards, id)).process,
     async find(text, { client }, where) {
-      for (const it of await ownRateCards(client)) {
-        if (it.record.process.toLowerCase() === text.toLowerCase() && (await where(it.record, it.id))) {
-          return it;
+      for (const card of await ownRateCards(client)) {
+        if (card.record.process.toLowerCase() === text.toLowerCase() && (await where(card.record, card.id))) {
+          return card;
         }
       }
       return await resolve(client, rateCards, text, { where });
@@ -154,11 +154,20 @@ export async function defaultRateCard(
   const lateness = { lateMax: days(7), lateBpsPerDay: 100, lateCapBps: 1_000 };
   const periods = { acceptWithin: ACCEPT_WITHIN, window: days(7) };
   const arbiter = await arbiterFor(client, { maker });
+
   return {
-    ...{ maker, location, revision: 0, status: "ACTIVE", process: "FDM printing", currency: code },
+    maker,
+    location,
+    revision: 0,
+    status: "ACTIVE",
+    process: "FDM printing",
+    currency: code,
     materials: [{ name: "PLA", colours: ["black", "white"], pricePerCm3: amount(0.1) }],
     buildVolume: { x: 220, y: 220, z: 250 },
-    ...{ setupFee: amount(3), minPrice: amount(5), pricePerBoxLitre: amount(0), pricePer100Cm2: amount(0) },
+    setupFee: amount(3),
+    minPrice: amount(5),
+    pricePerBoxLitre: amount(0),
+    pricePer100Cm2: amount(0),
     discounts: [{ minQuantity: 10, bps: 1_000 }],
     leadTime: days(5),
     zones: [{ countries: [location.country], price: amount(5), transitTime: days(3) }],

@@ -66,7 +66,8 @@ const DESIGN_OR_FILE = new Field<string | FileInput>(
 
 async function goodsOf(client: TaskClient, part: string | FileInput, unit: LengthUnit | undefined) {
   if (typeof part === "string") {
-    return { ...(await designGoods(client, (await resolveVersion(client, part)).id)), notes: [] };
+    const { id } = await resolveVersion(client, part);
+    return { ...(await designGoods(client, id)), notes: [] };
   }
   const goods = await ownGoods(client, part, unit);
   return { ...goods, notes: describeOwnGoods(goods) };
@@ -103,11 +104,13 @@ export const showQuotes = read({
         `No distances are shown, because ${town} is not in the list of towns. Name the nearest large town.`,
       );
     }
+
     const choice = { ...options, position };
     const { part, notes } = await goodsOf(client, wanted, unit);
     const market = await Market.load(client);
     const quotes = await market.quotes(part, choice);
     if (quotes.length === 0) throw noQuoteError(market.obstacle(part, choice), choice);
+
     const byMaker = await loadRatings(
       client,
       quotes.map((it) => it.card.maker),

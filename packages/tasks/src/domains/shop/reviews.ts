@@ -116,6 +116,7 @@ export async function readReviews(
   const { start, end } = await indexesInPeriod(rating.reviews, timeOf, period);
   const newest = end - 1 - page * REVIEWS_PER_PAGE;
   const numbers = Array.from({ length: Math.min(limit, newest + 1 - start) }, (_, at) => newest - at);
+
   const found: ShownReview[] = [];
   for (const batch of batchesOf(numbers, REVIEWS_PER_PAGE)) {
     found.push(...(await Promise.all(batch.map((it) => readReview(client, maker, it)))).flat());

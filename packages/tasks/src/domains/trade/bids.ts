@@ -135,18 +135,21 @@ export const createBid = task({
     const receipt = await run.submitOnly(async () => {
       const rfq = await client.require(rfqs, id);
       requireRfqStatus(id, rfq, "OPEN");
+
       const quote = {
         unitPrice: input.unitPrice,
         dueAt: input.dueIn === undefined ? rfq.dueAt : client.after(input.dueIn),
       };
       const earlier = (await ownBid(client, rfq))?.record;
       await checkQuote(client, id, rfq, quote, earlier);
+
       const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
       const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
       const maxDuesPerUnit = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
       if (rfq.bidding.kind === "open") {
         return op("rfq.bid", { rfq: id, ...quote, ...resources, maxDuesPerUnit });
       }
+
       const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
       const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
       // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.

@@ -186,12 +186,10 @@ export async function readOrderParts(
   ]);
   return await Promise.all(
     lines.map(async ({ version, quantity }) => ({
-      ...{
-        version,
-        quantity,
-        title: await versionTitle(client, version),
-        needed: quantity * order.terms.quantity,
-      },
+      version,
+      quantity,
+      title: await versionTitle(client, version),
+      needed: quantity * order.terms.quantity,
       installed: assemblies.reduce((sum, it) => sum + (it.isComplete ? quantity : countOf(version, it)), 0),
       subOrders: await Promise.all(
         entries

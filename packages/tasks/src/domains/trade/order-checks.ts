@@ -216,7 +216,10 @@ function taskFor({ jobs, purchase }: Order, action: OrderAction): string | undef
   return purchase === undefined ? "production.job.start" : "order.mark-made";
 }
 
-/** Undefined if the order has ended, or only waits for its deadline. */
+/**
+ * The task that moves an order forward, and who runs it. Undefined if the order has ended, or only waits for its
+ * deadline.
+ */
 export async function suggestedStep(client: TaskClient, order: Order): Promise<SuggestedStep | undefined> {
   const [first] = await readSteps(client, order);
   if (first === undefined || first.by === "unknown") return undefined;

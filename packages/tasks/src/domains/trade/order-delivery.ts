@@ -84,7 +84,9 @@ export const shipOrder = task({
     if (isCorrection) {
       await requireOwnOrder(client, id, ["maker"]);
       client.stopDryRunBefore("sending the tracking details");
-    } else await run.submitOnly(() => shipmentOf(client, id));
+    } else {
+      await run.submitOnly(() => confirmShipment(client, id));
+    }
     if (tracking !== undefined) await sendTracking(client, id, tracking);
     return { isCorrection };
   },
@@ -108,7 +110,7 @@ async function checkTracking(client: TaskClient, id: Id<"ordr">): Promise<boolea
   );
 }
 
-async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
+async function confirmShipment(client: TaskClient, id: Id<"ordr">): Promise<Op> {
   const order = await requireOrderFor(client, id, "ship");
   await requireAssembled(client, id, order);
   for (const unit of order.units) await checkShippable(client, id, order.terms, unit);

@@ -200,7 +200,8 @@ export const disputeOrder = task({
   execute: (client, input, run) =>
     submitStatement(client, run, input, async (digest) => {
       const { order: id } = input;
-      await client.confirm(await disputeSummary(client, await requireOrderFor(client, id, "dispute")));
+      const disputed = await requireOrderFor(client, id, "dispute");
+      await client.confirm(await disputeSummary(client, disputed));
       return op("order.dispute", { order: id, digest });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Opened a dispute."),

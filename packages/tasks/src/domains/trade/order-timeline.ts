@@ -146,6 +146,7 @@ class TimelineReader {
         this.add(at, [by, text]);
       }
     }
+
     const { policy, part } = await client.require(designVersions, order.terms.version);
     if (order.licence !== undefined || policy === "open" || part !== undefined) return;
     const source = policy === "private" ? "Only the design's owner can grant one" : "Any maker can take one";
@@ -264,10 +265,10 @@ class TimelineReader {
       RECORDS_MAX,
       "warnings",
     )) {
-      for (const it of noticed.filter((warning) => equalBytes(warning.id, id))) {
+      for (const notice of noticed.filter((warning) => equalBytes(warning.id, id))) {
         this.add(openedAt, [
           undefined,
-          `A ${it.record.startsWith("lot") ? "lot" : "unit"} has a warning. ${describeWarning(it)}`,
+          `A ${notice.record.startsWith("lot") ? "lot" : "unit"} has a warning. ${describeWarning(notice)}`,
         ]);
       }
     }

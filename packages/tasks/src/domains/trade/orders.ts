@@ -138,11 +138,16 @@ export function documentReaders(order: Order): readonly Id<"acct">[] {
   return [order.terms.buyer, order.terms.maker, currentArbiter(order)];
 }
 
+/**
+ * Completes the terms of an order, and builds its operation without signing it. If the buyer changes nothing in the
+ * maker's offer, the operation takes that offer. Otherwise it places a new order, for which an offer only supplies
+ * defaults.
+ */
 async function draftOrder(client: TaskClient, input: OrderInput) {
   const { version, maker, quantity, currency, parent } = input;
   await checkSubOrder(client, input);
 
-  const { unitPrice, id, offer } = await priceOf(client, input);
+  const { unitPrice, id, offer } = await resolvePrice(client, input);
   const kit = input.kit ?? offer?.kit;
   const dues = await currentDues(client, { version, currency, kit });
   await checkPrice(client, { ...dues, unitPrice, currency });
@@ -152,26 +157,52 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const configDigest = input.configuration?.digest;
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, quantity, configDigest };
+  const terms = { ...agreement, ...dues, ...deal };
 
-  const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
-  if (isTaken && quantity > offer.quantity) {
-    throw new InputError("the offer has too few units left", `Order at most ${offer.quantity}.`);
+  if (id !== undefined && offer !== undefined && takesAsOffered(client, input, offer)) {
+    if (quantity > offer.quantity) {
+      throw new InputError("the offer has too few units left", `Order at most ${offer.quantity}.`);
+    }
+    return {
+      terms: { ...terms, ...offeredDeadlines(client, offer) },
+      operation: op("offer.take", { offer: id, quantity, configDigest, parent }),
+      offer: id,
+      isFirm: offer.firm,
+    };
   }
 
-  const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
-  const dueAt = client.after(dueIn);
-  const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
-  const halfway = client.after(Duration.of(client.timeUntil(dueIn) / 2n));
-  let acceptBy = answerBy;
-  if (isTaken) acceptBy = offer.until < halfway ? offer.until : halfway;
-
-  const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
+  const { acceptBy, dueAt } = requestedDeadlines(client, input, offer);
   const maxDuesPerUnit = royaltiesAndKitFee(dues);
-  const operation =
-    isTaken && id !== undefined
-      ? op("offer.take", { offer: id, quantity, configDigest, parent })
-      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent, maxDuesPerUnit });
-  return { terms, operation, offer: id, isFirm: isTaken && offer.firm };
+  return {
+    terms: { ...terms, acceptBy, dueAt },
+    operation: op("order.place", {
+      maker,
+      agreement,
+      kit,
+      unitPrice,
+      acceptBy,
+      dueAt,
+      parent,
+      maxDuesPerUnit,
+    }),
+    offer: id,
+    isFirm: false,
+  };
+}
+
+/** Taking an offer gives the maker half of the lead time to accept, but no longer than the offer lasts. */
+function offeredDeadlines(client: TaskClient, { leadTime, until }: Offer) {
+  const dueAt = client.after(leadTime);
+  const halfway = client.after(Duration.of(client.timeUntil(leadTime) / 2n));
+  return { acceptBy: until < halfway ? until : halfway, dueAt };
+}
+
+/** The deadlines that the buyer has entered, or else their defaults. */
+function requestedDeadlines(client: TaskClient, input: OrderInput, offer: Offer | undefined) {
+  const dueIn = input.dueIn ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
+  const dueAt = client.after(dueIn);
+  const acceptBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
+  return { acceptBy, dueAt };
 }
 
 export interface OrderPreview {
@@ -224,17 +255,20 @@ interface Price {
   readonly offer?: Offer;
 }
 
-async function priceOf(client: TaskClient, input: OrderInput): Promise<Price> {
+/**
+ * Finds the unit price, and the offer that the order is based on. A price without a named offer needs none. Otherwise
+ * the offer is the named one, or else the maker's only one, and an entered price replaces its price.
+ */
+async function resolvePrice(client: TaskClient, input: OrderInput): Promise<Price> {
   const { unitPrice, offer: named } = input;
   if (unitPrice !== undefined && named === undefined) return { unitPrice };
+
   const id = named ?? (await onlyOffer(client, input));
   const offer = await client.require(offers, id);
   const { version, currency } = offer.agreement;
-  if (
-    !equalBytes(offer.maker, input.maker) ||
-    !equalBytes(version, input.version) ||
-    currency !== input.currency
-  ) {
+  const matchesOrder =
+    equalBytes(offer.maker, input.maker) && equalBytes(version, input.version) && currency === input.currency;
+  if (!matchesOrder) {
     throw new InputError(
       `offer ${shortId("offr", id)} is for another maker, design or currency`,
       "",
@@ -242,6 +276,7 @@ async function priceOf(client: TaskClient, input: OrderInput): Promise<Price> {
       { fix: suggest("trade.offer.show", idToText("offr", id)) },
     );
   }
+
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
 
@@ -250,6 +285,7 @@ async function onlyOffer(client: TaskClient, { version, maker, quantity }: Order
   const own = all.filter(({ record }) => equalBytes(record.maker, maker));
   const [only] = own;
   if (only !== undefined && own.length === 1) return only.id;
+
   const name = await participantName(client, maker);
   if (only !== undefined) {
     throw new InputError(
@@ -258,6 +294,7 @@ async function onlyOffer(client: TaskClient, { version, maker, quantity }: Order
       "AMBIGUOUS",
     );
   }
+
   const others = all.length === 0 ? "" : `\nOther makers offer it:\n${await listOffers(client, all)}`;
   throw new InputError(
     `${name} has no open offer for ${await describeGoods(client, { quantity, version })}, so the price is unknown`,
@@ -328,7 +365,9 @@ export const acceptOrder = task({
           await requireFunds(client, order.terms.bond, order.terms.currency);
           await ensureMessageKey(client, run);
           await confirmPurchaseAcceptance(client, id, order, notes);
-        } else await confirmAcceptance(client, id, order.terms, notes);
+        } else {
+          await confirmAcceptance(client, id, order.terms, notes);
+        }
         return op("order.accept", { order: id, licence });
       });
     }
@@ -369,7 +408,8 @@ async function confirmAcceptance(
 export async function licenceNotes(client: TaskClient, id: Id<"vers">): Promise<readonly string[]> {
   const { policy, design } = await client.require(designVersions, id);
   if (policy !== "private" || (await hasPartConsent(client, id, await client.me()))) return [];
-  const owner = await participantName(client, (await client.require(designs, design)).owner);
+  const { owner: ownerId } = await client.require(designs, design);
+  const owner = await participantName(client, ownerId);
   return [
     `${await versionTitle(client, id)} is private. You cannot start until ${owner} grants you a licence.`,
   ];

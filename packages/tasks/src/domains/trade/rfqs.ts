@@ -203,7 +203,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
   const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
   const agreement = { ...agreed, quantity, configDigest: configuration?.digest };
 
-  const { closesIn, revealWithin } = await periodsOf(client, input);
+  const { closesIn, revealWithin } = await choosePeriods(client, input);
   const dueAt = client.after(input.dueIn);
   const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };
   const { arbiterFee, bond } = agreement;
@@ -296,11 +296,12 @@ function publication(
   });
 }
 
-async function periodsOf(client: TaskClient, { isSealed, chooseWithin, ...input }: RfqInput) {
+async function choosePeriods(client: TaskClient, { isSealed, chooseWithin, ...input }: RfqInput) {
   const dueIn = client.timeUntil(input.dueIn);
   const atMost = (days: bigint) =>
     Duration.of(days * DAY < dueIn / PERIODS_UNTIL_DUE ? days * DAY : dueIn / PERIODS_UNTIL_DUE);
   const closesIn = client.timeUntil(input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS));
+
   let revealWithin = Duration.of(0n);
   if (isSealed) {
     const min = await client.parameter("revealMin");
@@ -313,6 +314,7 @@ async function periodsOf(client: TaskClient, { isSealed, chooseWithin, ...input 
       );
     }
   }
+
   const decidedIn = Duration.of(closesIn + revealWithin + (chooseWithin ?? 0n));
   if (decidedIn < dueIn) return { closesIn, revealWithin };
   throw new InputError(
@@ -434,6 +436,7 @@ export const cancelRfq = task({
       const isFree = rfq.bids.length === 0;
       const lost = isFree ? 0 : bond;
       const held = orderTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
+
       await client.confirm({
         ...(!isFree && { terms: termsDigest(input.rfq, lost) }),
         title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,

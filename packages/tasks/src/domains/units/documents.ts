@@ -33,7 +33,8 @@ async function partiesToUnit(
   client: TaskClient,
   { version, maker, order }: Pick<Unit, "version" | "maker"> & Partial<Pick<Unit, "order">>,
 ): Promise<readonly (Id<"acct"> | undefined)[]> {
-  const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
+  const { design } = await client.require(designVersions, version);
+  const { owner } = await client.require(designs, design);
   return [owner, maker, order && (await client.require(orders, order)).terms.buyer];
 }
 

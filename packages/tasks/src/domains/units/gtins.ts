@@ -161,12 +161,14 @@ export const assignUnitGtins = task({
     if ([input.units, job, input.order].filter((it) => it !== undefined).length !== 1) {
       throw new InputError("name the units, their job or their order", "Give exactly one of them.");
     }
+
     const ids = job === undefined ? await selectedUnits(client, input, run) : await unitsOfJob(client, job);
     await requireRightToAssign(client, gtin);
     const planned: Awaited<ReturnType<typeof planUnit>>[] = [];
     for (const [at, unit] of ids.entries()) {
       planned.push(await planUnit(client, gtin, unit, first && serialAfter(first, at)));
     }
+
     for (const batch of batchesOf(planned, JOB_UNITS_MAX)) {
       const step = `assign ${batch.map((it) => it.serial).join(" ")}`;
       const missing = batch.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));

@@ -38,7 +38,7 @@ const UID_FIELD = field
   })
   .positional();
 
-/** SE-1. */
+/** SE-1: a seal issuer registers an NFC tag as a blank seal. */
 export const registerTag = task({
   name: "unit.ntag.register",
   operations: ["seal.provision"],
@@ -71,7 +71,7 @@ export const registerTag = task({
   output: (out) => ({ seal: out.id("Seal", "seal", (it) => it.result) }),
 });
 
-/** SE-3. */
+/** SE-3: binds a registered tag to a unit. */
 export const attachTag = task({
   name: "unit.ntag.attach",
   operations: ["seal.bind"],
@@ -142,14 +142,17 @@ async function unitOfSeal(client: TaskClient, seal: Id<"seal">, expected: "BOUND
 
 async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpose: ProofPurpose) {
   client.stopDryRunBefore("send the tap to its verifier");
+
   const signer = await client.participantSigner();
   const statement = { url, salt: newTapSalt(), purpose };
   const signature = await signer.sign(tapDigest(client.chainId, seal, statement));
   const requester = { participant: await client.me(), signature };
+
   const outcome = await submitTap(client, seal, { ...statement, requester });
   if (outcome.kind === "replayed") {
     throw new InputError("this tap URL has been used before", "Tap the tag again.", "TAP_REPLAYED");
   }
+
   const status = (await client.get(publicSeals, seal))?.status;
   if (outcome.kind === "attested" && status === "ACTIVE") return;
   // The ledger records an open tamper loop as a successful transaction.

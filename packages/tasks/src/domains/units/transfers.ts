@@ -99,6 +99,7 @@ export const acceptUnit = task({
           "WRONG_STATUS",
         );
       }
+
       const { what, price, coreCharge } = offer;
       const retry = suggest("unit.accept", idToText("unit", unit));
       const acknowledged =

@@ -35,7 +35,9 @@ export type TapOutcome =
 const THREAD_READS_MAX = 10;
 const THREAD_READ_PAUSE_MS = 500;
 
-/** Undefined unless the transaction's only operation attests this request for this seal. */
+/**
+ * Decodes a transaction, and returns its id. Undefined unless its only operation attests this request for this seal.
+ */
 function txidOfAttestation(bytes: Uint8Array, seal: Id<"seal">, request: TapRequest): Txid | undefined {
   const transaction = decodeTransaction(envelopeSchema(registry), portableHasher, bytes);
   if (isRejection(transaction)) return undefined;

@@ -259,7 +259,7 @@ export async function keyFromOwnCopy(
   return undefined;
 }
 
-/** Undefined for a key that can only sign. */
+/** The signer's key pair for decryption. Undefined for a key that can only sign. */
 export function decryptionKeyOf(signer: AsyncSigner | undefined): EncryptionKeyPair | undefined {
   const secret = signer?.decryptionKey?.();
   return secret && encryptionKeyPairOf(secret);

@@ -165,7 +165,10 @@ async function unlockThroughServer(client: TaskClient, fingerprint: Digest) {
   return key;
 }
 
-/** Undefined if the company has no list, or the caller cannot decrypt it. */
+/**
+ * Encrypts the key of the company's partner list for a recipient. Undefined if the company has no list, or the caller
+ * cannot decrypt it.
+ */
 export async function partnerKeyFor(
   client: TaskClient,
   recipient: Uint8Array,

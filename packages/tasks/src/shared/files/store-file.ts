@@ -75,9 +75,11 @@ export async function storeFile(
 ): Promise<StoreFileResult> {
   const { source, name, isPublic = false, readers = [], mediaType = mediaTypeOf(name) } = input;
   checkSize(name, source.size);
+
   client.progress({ message: `Reading ${name}` });
   const digest = input.digest ?? (await digestOfSource(source, client.hasher));
   const upload = { ...input, digest, mediaType };
+
   const step = `store ${bytesToHex(digest)} ${mediaType} ${input.isDirect ? "direct" : isPublic}`;
   const store = async (within: Run) => {
     const { id, record } = await registerOnce(client, within, step, upload);
@@ -238,9 +240,11 @@ async function transfer(client: TaskClient, id: Id<"file">, record: FileRecord, 
   const { digest, size } = record;
   const { name } = upload;
   const file = { id, digest, size };
+
   const source = record.plainDigest === undefined ? upload.source : await spool.read(spoolName(digest));
   const onProgress = (done: number) => client.progress({ message: `Uploading ${name}`, done, total: size });
   const options = { chainId, hasher, signer: await client.signer(), signal, onProgress };
+
   await uploadFile(api, file, source ?? lostSource(id, size, name), options);
   await waitForCopies(api, file, {
     signal,

@@ -58,7 +58,7 @@ export function requireValidBody(body: MessageBody): void {
 }
 
 /** MS-9: a managed account can send only an address, which it signs with its device's key. */
-async function authorOf(client: TaskClient, { kind }: Topic) {
+async function loadAuthor(client: TaskClient, { kind }: Topic) {
   const managed = kind === "address" ? await managedAccountOf(client) : undefined;
   if (managed !== undefined) return { author: managed, keyNumber: 0, signer: await client.signer() };
   const { owner, number, current } = await requireKeyring(client);
@@ -69,7 +69,7 @@ async function authorOf(client: TaskClient, { kind }: Topic) {
 export async function sealMessage(client: TaskClient, draft: Draft): Promise<Envelope> {
   const { topic, from = await client.me(), to, deviceKeys = [], body, sentAt = client.now() } = draft;
   requireValidBody(body);
-  const { author, keyNumber, signer, ownKey } = await authorOf(client, topic);
+  const { author, keyNumber, signer, ownKey } = await loadAuthor(client, topic);
   const readers = await Promise.all(
     (equalBytes(from, to) || deviceKeys.length > 0 ? [from] : [from, to]).map(async (reader) => {
       if (ownKey !== undefined && equalBytes(reader, author)) return ownKey;
@@ -78,17 +78,19 @@ export async function sealMessage(client: TaskClient, draft: Draft): Promise<Env
       return topic.kind === "order" ? key.orderKey : key.encryptionKey;
     }),
   );
+
   const plaintext = encode(messageContent, {
     salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)),
     body,
   });
   const box = await encryptBytes(plaintext, ...readers, ...deviceKeys);
+
   const digests = { contentDigest: client.hasher.sha256(plaintext), boxDigest: client.hasher.sha256(box) };
   const header = { topic, from, to, author, keyNumber, sentAt, ...digests };
   return { header, signature: await signer.sign(messageId(client, header)), box };
 }
 
-/** False if another participant signed for the sender, and the ledger does not list it as staff or a delegate. */
+/** Whether a message's author is its sender, or is listed on the ledger as the sender's staff or delegate. */
 export async function isAuthorConfirmed(
   client: TaskClient,
   { author, from }: MessageHeader,
@@ -130,7 +132,7 @@ export class MessageVerifier {
     return verifier.verify({ algorithm: "ed25519", publicKey: key.signingKey, message, signature });
   }
 
-  /** Undefined unless the author signed exactly this plaintext. */
+  /** Verifies and decodes a message. Undefined unless the author signed exactly this plaintext. */
   async verify({ header, signature, plaintext }: SignedPlaintext): Promise<Message | undefined> {
     const content = decode(messageContent, plaintext);
     const isIntact = equalBytes(this.client.hasher.sha256(plaintext), header.contentDigest);
@@ -144,7 +146,7 @@ export class MessageVerifier {
     };
   }
 
-  /** Undefined if none of the keys opens the box, or the message is not authentic. */
+  /** Decrypts and verifies a message. Undefined if none of the keys opens the box, or the message is not authentic. */
   async open(sealed: Envelope, keys: readonly EncryptionKeyPair[]): Promise<Message | undefined> {
     const plaintext = await decryptBox(sealed, keys);
     return plaintext && (await this.verify({ ...sealed, plaintext }));

@@ -157,7 +157,10 @@ async function earlierKeys(
 
 const keyrings = new WeakMap<TaskClient, Keyring>();
 
-/** Undefined if the participant has no active message key, or the client has only a session's key. */
+/**
+ * The participant's current and earlier message keys, cached for each client. Undefined if the participant has no
+ * active message key, or the client has only a session's key.
+ */
 export async function findKeyring(client: TaskClient): Promise<Keyring | undefined> {
   const known = keyrings.get(client);
   if (known !== undefined) return known;

@@ -105,7 +105,7 @@ interface Reader {
 }
 
 /** MS-14: a server signs and decrypts with its device's key. */
-async function readerOf(client: TaskClient, kinds: readonly Topic["kind"][]): Promise<Reader> {
+async function loadReader(client: TaskClient, kinds: readonly Topic["kind"][]): Promise<Reader> {
   const isOpenToServer = kinds.every((it) => it === "address" || it === "orderKeys");
   const server = isOpenToServer ? await serverAccountOf(client) : undefined;
   if (server !== undefined) {
@@ -152,25 +152,27 @@ export async function listEnvelopes(
   { mailbox, kinds, id, peer, pagesMax = PAGES_MAX }: Selection,
   withBoxes: boolean,
 ): Promise<readonly Envelope[]> {
-  const { account: reader, signer } = await readerOf(client, kinds);
+  const { account: reader, signer } = await loadReader(client, kinds);
   const filter = { mailbox: mailbox ?? (await client.me()), kinds, id, peer, before: undefined };
   const query = { ...filter, reader, signedAt: client.now(), withBoxes };
+
   const results = await Promise.allSettled(
     client.options.apis.map((it) => queryNode(client, it, signer, query, pagesMax)),
   );
   const [first] = results;
   if (first?.status === "rejected" && results.every((it) => it.status === "rejected")) throw first.reason;
+
   const found = results.flatMap((it) => (it.status === "fulfilled" ? it.value : []));
   return found.sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
 }
 
 /** MS-12: the reader's own keys, or those that the mailbox's company has shared with it. */
-async function keysOf(
+async function requireMailboxKeys(
   client: TaskClient,
   mailbox: Id<"acct">,
   kind: Topic["kind"],
 ): Promise<readonly EncryptionKeyPair[]> {
-  const { account, isServer, keys } = await readerOf(client, [kind]);
+  const { account, isServer, keys } = await loadReader(client, [kind]);
   if (equalBytes(mailbox, account)) return keys(kind);
   const shared = await readMessages(client, { mailbox: account, kinds: ["orderKeys"], peer: mailbox });
   const { body } = shared.findLast((it) => equalBytes(it.header.author, mailbox)) ?? {};
@@ -192,7 +194,7 @@ export async function unverifiedBodies(
   envelopes: readonly Envelope[],
 ): Promise<readonly MessageBody[]> {
   if (envelopes.length === 0) return [];
-  const keys = await keysOf(client, await client.me(), "address");
+  const keys = await requireMailboxKeys(client, await client.me(), "address");
   const bodies: MessageBody[] = [];
   for (const sealed of envelopes) {
     const plaintext = await decryptBox(sealed, keys);
@@ -218,7 +220,7 @@ export async function openEnvelopes(
   const found = new Map<string, Message>();
   const keysByKind = new Map<Topic["kind"], readonly EncryptionKeyPair[]>();
   const keysFor = async ({ kind }: Topic) => {
-    const keys = keysByKind.get(kind) ?? (await keysOf(client, mailbox, kind));
+    const keys = keysByKind.get(kind) ?? (await requireMailboxKeys(client, mailbox, kind));
     keysByKind.set(kind, keys);
     return keys;
   };

@@ -74,7 +74,7 @@ export async function readCreditPage(client: TaskClient, id: Id<"crdn">) {
   return { id, note, ...page, total: note.lines.length > 0 ? page.total : note.amount };
 }
 
-/** Undefined if the shipment charged nothing. */
+/** Reads what the receipt of a shipment charged. Undefined if it charged nothing. */
 export async function readAccount(client: TaskClient, shipment: Id<"ship">) {
   const { order } = await client.require(shipments, shipment);
   // A node must not be able to hide the cost by denying this read.

@@ -230,10 +230,12 @@ export async function readPackingList(
 ): Promise<PackingList | undefined> {
   const { packingList: id, packingKey } = shipment;
   if (id === undefined || packingKey === undefined) return undefined;
+
   const { digest, size } = (await liveFile(client, id)).record;
   if (size > PACKING_BYTES_MAX + TAG_BYTES) throw mismatch("is too large");
   const { api, hasher, signal } = client;
   const stored = await readAllBytes(downloadFile(api, { id, digest, size }, { hasher, signal }));
+
   const packing = await applyCipher("decrypt", packingKey, stored)
     .then(decodePackingList)
     .catch(() => undefined);

@@ -21,7 +21,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { formatDeadline, type SummaryLine } from "../../runtime/summary.ts";
 import { describePrice, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
 
-/** Undefined if the price includes VAT. */
+/** A line's amount without VAT. Undefined if the line has no price, or its price includes VAT. */
 function netAmount({ price, quantity }: LineTerms): number | undefined {
   return price?.vatBps === undefined ? undefined : lineAmount({ ...price, vatBps: undefined }, quantity);
 }
