@@ -135,6 +135,7 @@ async function readPieces(client: TaskClient, id: Id<"lot">) {
       "PIECES_MISMATCH",
     );
   }
+
   const found: (PieceToken & { readonly serial: string; readonly lot: Id<"lot"> })[] = [];
   for (const { first, last } of positions) {
     for (let from = first; from <= last;) {
