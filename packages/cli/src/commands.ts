@@ -46,7 +46,8 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName | "design" | "production
     (await import("./views/inbox.ts")).addInboxCommands(program, sessionOf);
   },
   dispute: async (program, { sessionOf, disabled }) => {
-    await (await import("./views/disputes.ts")).addDisputeCommands(program, sessionOf, disabled);
+    const { addDisputeCommands } = await import("./views/disputes.ts");
+    await addDisputeCommands(program, sessionOf, disabled);
   },
   design: async (program, { sessionOf }) => {
     const { loadSharedReads } = await import("@touchmark/tasks/internal/views");

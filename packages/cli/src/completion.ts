@@ -21,8 +21,9 @@ function buildTable(command: Command, path = ""): ReadonlyMap<string, Candidates
   );
   const choices = command.registeredArguments.flatMap((it) => it.argChoices ?? []);
   table.set(path, { words: [...subcommands.map((it) => it.name()), ...choices, ...flags], values });
-  for (const it of subcommands) {
-    for (const [subpath, candidates] of buildTable(it, `${path} ${it.name()}`)) {
+
+  for (const subcommand of subcommands) {
+    for (const [subpath, candidates] of buildTable(subcommand, `${path} ${subcommand.name()}`)) {
       table.set(subpath, candidates);
     }
   }

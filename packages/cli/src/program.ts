@@ -1,3 +1,4 @@
+/** Builds the command tree, runs the command and prints its error, for each command line that run.ts passes on. */
 import { disabledDomainError } from "@touchmark/tasks/internal";
 import { Command, CommanderError } from "commander";
 import { addTopLevelCommands } from "./commands.ts";
@@ -202,14 +203,18 @@ async function misplacedCommand(
   if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_NAMES.includes(name)) {
     return undefined;
   }
+
   const ignore = () => undefined;
-  const paths = pathsUnder(
-    await createProgram(["config", "completion", ...argv], io, { err: ignore, setExit: ignore }),
-  )
+  const program = await createProgram(["config", "completion", ...argv], io, {
+    err: ignore,
+    setExit: ignore,
+  });
+  const paths = pathsUnder(program)
     .filter((it) => it.endsWith(` ${name}`))
     .toSorted((a, b) => a.length - b.length)
     .slice(0, SUGGESTIONS_MAX);
   if (paths.length === 0) return undefined;
+
   const advice = [
     "Did you mean:",
     ...paths.map((it) => `  ${it}`),

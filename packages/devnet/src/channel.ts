@@ -65,6 +65,10 @@ async function registeredProfile(main: Actors, key: string): Promise<Profile> {
   return { name, country };
 }
 
+/**
+ * Runs the channel's nodes and its relayer. Concurrent calls of `start` share one attempt, and the channel can
+ * start again after `stop`.
+ */
 export class DevnetChannel {
   private readonly host: NodeHost;
   private readonly main: Actors;
@@ -126,12 +130,14 @@ export class DevnetChannel {
     const devnet = this.exists ? existingDevnet(this.directory) : await this.create();
     await requireFreePorts(devnet, []);
     const credentials = { signer: await main.signer("mia") };
+
     // If `stop` has run in the meantime, nothing would stop these nodes.
     signal.throwIfAborted();
     const nodes = new NodeProcesses(host, devnet, { main: main.devnet, credentials });
     this.nodes = nodes;
     nodes.failed.addEventListener("abort", () => this.failure.abort(nodes.failed.reason));
     await Promise.all([nodes.waitUntilHealthy(signal), this.register(devnet)]);
+
     const urls = devnet.keys.map((_, index) => apiUrl(devnet, index));
     saveChannel(this.directory, urls, this.genesis().json);
     const actors = new Actors(devnet, signal);

@@ -234,23 +234,26 @@ interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
 type GenesisTerms = Omit<DraftPlan, "secret" | "time">;
 
 /** Saves a participant's keys, and signs its request as `touchmark node setup request` would. */
-async function requestOf(
+async function saveKeysAndSignRequest(
   { name, profile, roles, secret }: ChainPlan["people"][number],
   { directory, portBase, operators }: ChainPlan,
   terms: GenesisTerms,
 ): Promise<Json> {
   await writePlain(join(directory, "keys", name), secret);
+
   const currenciesAs = (role: Role) => (roles.includes(role) ? terms.currencies.map((it) => it.code) : []);
   const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
   const details = { network: terms.name, ...profile, legalId: `devnet ${name}`, roles, ...offices };
   const account = nativeSignerOf(secret);
   const index = operators.indexOf(name);
   if (index < 0) return signFounderRequest(details, { account });
+
   const path = join(directory, "validators", `${index}`);
   const validator = newKey();
   const encryption = newEncryptionKeyPair();
   await writePlain(path, validator);
   await addEncryptionKey(encryptionKeyPathOf(`${path}.json`), encryption);
+
   // A devnet's nodes register no recovery key, so this one is not saved.
   const keys = { account, validator: nativeSignerOf(validator), recovery: nativeSignerOf(newKey()) };
   return signOperatorRequest(
@@ -274,7 +277,7 @@ export async function createChain(
   for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
   writeFileSync(marker, "");
   const requests = await Promise.all(
-    people.map(async (it) => parseFounderRequest(await requestOf(it, plan, terms), it.name)),
+    people.map(async (it) => parseFounderRequest(await saveKeysAndSignRequest(it, plan, terms), it.name)),
   );
   const secret = newLedgerSecret();
   writeFileSync(join(directory, SECRET_FILE), ledgerSecretToText(secret), { mode: 0o600 });

@@ -73,6 +73,7 @@ export class NodeProcesses {
       env: devnetEnv(this.host, this.devnet.directory),
     });
     closeSync(logFile);
+
     const exited = new Promise<number | undefined>((resolve) => {
       child.once("error", () => resolve(undefined));
       child.once("exit", (code) => resolve(code ?? undefined));
@@ -104,6 +105,7 @@ export class NodeProcesses {
         const advice = `Use the same --protocol as at the first start, or delete ${this.devnet.directory}.`;
         throw new DevnetError("NODE_HALTED", `a node has halted: ${halted}`, advice);
       }
+
       const isHealthy = (it: StatusResponse | undefined) =>
         it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1 && !isStale(it);
       if (all.every(isHealthy)) {
@@ -112,6 +114,7 @@ export class NodeProcesses {
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
+
     this.failed.throwIfAborted();
     if (!timeout.aborted) return;
     const advice = `See the logs in ${join(this.devnet.directory, "logs")}.`;
@@ -137,6 +140,7 @@ export class NodeProcesses {
         return code;
       }),
     );
+
     const unclean = codes.findIndex((code) => code !== 0);
     // A node that is stopped during startup may die from the signal, which is harmless.
     if (unclean < 0 || this.failed.aborted || !this.hasBeenHealthy) return;

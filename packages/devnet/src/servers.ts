@@ -59,6 +59,10 @@ async function createApiKey(settings: ServerPlan["settings"]): Promise<string> {
   }
 }
 
+/**
+ * `start` runs the registrar's and the issuer's servers, with their mail server and test bank. The maker's
+ * server starts on demand. `stop` closes everything in reverse order.
+ */
 export class DevnetServers {
   private readonly actors: Actors;
   private readonly cleanups: (() => unknown)[] = [];
@@ -119,7 +123,8 @@ export class DevnetServers {
     const { actors } = this;
     const client = await actors.as(grantor);
     const validFor = await client.parameter("sessionMax");
-    const session = await sessionOfKey(client, (await actors.signer(key)).publicKey);
+    const current = await actors.signer(key);
+    const session = await sessionOfKey(client, current.publicKey);
     if (session?.status === "active" && session.record.until - client.now() > validFor / 2n) return;
     actors.deleteKey(key);
     const signer = await actors.signer(key);

@@ -30,6 +30,7 @@ function transferOf(fields: URLSearchParams): Booking {
   const iban = parseIban(field("iban"));
   const text = field("reference");
   const amount = parseMoney(field("amount"), EURO);
+
   if (name === undefined) throw new InputError("the payer's name is missing or too long", "Enter any name.");
   if (iban === undefined) throw new InputError("the payer's IBAN is invalid", "Check it for typing errors.");
   if (amount === 0 || amount > TRANSFER_MAX) {
@@ -68,15 +69,19 @@ async function route(bank: TestBank, request: IncomingMessage, response: ServerR
   switch (`${request.method} ${pathname}`) {
     case "GET /":
       return [200, transferPage(bank.account, searchParams)];
-    case "POST /":
-      return await submitForm(bank, new URLSearchParams(await readBody(request)), response);
+    case "POST /": {
+      const form = new URLSearchParams(await readBody(request));
+      return await submitForm(bank, form, response);
+    }
     case "GET /sent":
       return [200, sentPage()];
     case "GET /api/account":
       return [200, { ...ISSUER_ACCOUNT, ...bank.account }];
-    case "POST /api/transfers":
-      await bank.receive(transferOf(new URLSearchParams(JSON.parse(await readBody(request)))));
+    case "POST /api/transfers": {
+      const fields = new URLSearchParams(JSON.parse(await readBody(request)));
+      await bank.receive(transferOf(fields));
       return [201, {}];
+    }
     default:
       return [404, { error: "The test bank has no such route." }];
   }

@@ -35,6 +35,10 @@ function filesIn(directory: string, extension: string): readonly string[] {
   return readdirSync(directory).filter((it) => it.endsWith(extension));
 }
 
+/**
+ * Keeps the issuer's account. It polls for payment orders and faucet credits, and delivers each booking's
+ * statement after a delay. A booking is saved together with its ids, so a restart books no file twice.
+ */
 export class TestBank {
   private readonly actors: Actors;
   private readonly timer: NodeJS.Timeout;
@@ -99,11 +103,13 @@ export class TestBank {
       closingBalance: balance + booking.amount,
       booking,
     };
+
     const state = {
       balance: statement.closingBalance,
       bookedIds: [...bookedIds, ...ids],
       statements: [statement, ...statements].slice(0, Math.max(STATEMENTS_KEPT, this.undelivered.length + 1)),
     };
+
     writeDurably(this.path("state.json"), JSON.stringify(state));
     this.state = state;
     this.undelivered = [...this.undelivered, statement];

@@ -16,7 +16,10 @@ function counterOf(id: string) {
   return undefined;
 }
 
-/** Undefined for other records and for non-parties. The amounts are the node's word, because zero has no proof (T-19). */
+/**
+ * Reads how much of a record's total is used, and how much remains. Returns undefined if the record has no
+ * counter, or the reader is not a party. The amounts are the node's word, because zero has no proof (T-19).
+ */
 export async function readCounters({ api, isJson }: Session, id: string, record: JsonObject) {
   const counter = counterOf(id);
   if (counter === undefined) return undefined;

@@ -173,7 +173,8 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
 async function withAuthenticity(session: Session, row: JsonObject, record: unknown) {
   const subject = parseSubject(`${row["id"]}`);
   if (subject === undefined) return { row, record };
-  const { result, unitRecord, sealRecord } = await verifyAuthenticity(await provenReader(session), subject);
+  const reader = await provenReader(session);
+  const { result, unitRecord, sealRecord } = await verifyAuthenticity(reader, subject);
   const proven =
     "seal" in subject
       ? sealRecord && toJson(publicSeals.value, sealRecord)
@@ -292,6 +293,7 @@ async function printPage(
     list && !isJson
       ? await declaredTable(session, list.columns, page.records, page.items)
       : { headers: columns, rows: await readableRows(session, entity, page.items) };
+
   const table = await withWarnings(session, rows, ids);
   const counted = counterColumnsOf(page.items);
   out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);

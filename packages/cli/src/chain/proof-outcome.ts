@@ -32,7 +32,8 @@ export async function printProofOutcome(
   outcome: OnceOutcome,
 ): Promise<void> {
   const { out, isJson } = session;
-  const authenticity = await verifyAuthenticity(await provenReader(session), {
+  const reader = await provenReader(session);
+  const authenticity = await verifyAuthenticity(reader, {
     seal,
     challenge: challengeOf(outcome),
   });

@@ -55,7 +55,8 @@ const verifyCommand = command("chain proof verify <file>", {
     const main = await session.on(undefined).refreshedTrust();
     return void printDisclosure(session, await verifyDisclosureProof(main, json));
   }
-  const proven = await openProofFile(await session.refreshedTrust(), json);
+  const trusted = await session.refreshedTrust();
+  const proven = await openProofFile(trusted, json);
   const { record, ...location } = proven;
   if (session.isJson) return session.out.record({ ...proven });
   session.out.record({

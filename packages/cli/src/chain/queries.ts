@@ -166,6 +166,7 @@ const peersCommand = command("chain peers", {
   const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
   const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
   const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
+
   const columns = [
     "key",
     "role",
@@ -178,6 +179,7 @@ const peersCommand = command("chain peers", {
     "score",
   ];
   out.list(columns, rows, "No peers connected.", { table: "peers" });
+
   const banned = rowsOf({ items: bans });
   if (banned.length > 0 || isCsv) {
     out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });

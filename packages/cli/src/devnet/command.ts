@@ -337,10 +337,12 @@ async function runDemos(
       }
       return undefined;
     }
+
     const path = demoReportPath(devnet);
     writeFileSync(path, "");
     const report = new Output({ out: (text) => appendFileSync(path, text) }, false);
     const runner = { ...context, apis, out: demoOutput(report) };
+
     out.note("  Send payments through every node, and compare the results");
     await DEMOS["payments"]?.(runner);
     return signal.aborted ? undefined : await runManufacturingDemo(runner, (step) => out.note(`  ${step}`));

@@ -37,7 +37,10 @@ function withSettings(text: string, settings: Readonly<Record<string, string | u
   return result.trimStart();
 }
 
-/** Reuses the key of an earlier run, so that repeating the command renews the same appointment. */
+/**
+ * Signs the server's request for an appointment, and returns it with a function that saves the configuration. It
+ * reuses the key of an earlier run, so that repeating the command renews the same appointment.
+ */
 async function prepare({ session, client }: Invocation, company: Id<"acct">, name: string, flags: InitFlags) {
   const { readSettings } = await import("@touchmark/integrations");
   const { config: file = DEFAULT_CONFIG, port } = flags;
@@ -45,16 +48,15 @@ async function prepare({ session, client }: Invocation, company: Id<"acct">, nam
   const defaults = { nodeUrl: session.api.url, dataDirectory: defaultDataDirectory(session, name) };
   const config = parseConfig(file, text);
   const settings = readSettings(config, defaults);
+
   // The key is outside the data directory, so that backups of the data do not contain it.
   const keyFile = settings.keyFile ?? `${resolve(settings.dataDirectory)}.key`;
   if (!existsSync(keyFile)) {
     await session.keys.writeFile(keyFile, newKey(), { isPlain: flags.insecurePlainKeys === true });
   }
-  const request = await requestAppointment(
-    client,
-    nativeSignerOf(await session.keys.readFile(keyFile)),
-    company,
-  );
+  const signer = nativeSignerOf(await session.keys.readFile(keyFile));
+  const request = await requestAppointment(client, signer, company);
+
   const paths = Object.entries({ data: settings.dataDirectory, "key-file": keyFile });
   const added = Object.fromEntries(paths.filter(([key]) => !config.has(key)));
   const save = (endorsement?: string) => writeDurably(file, withSettings(text, { ...added, endorsement }));

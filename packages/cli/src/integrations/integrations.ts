@@ -110,11 +110,13 @@ const createCommand = databaseCommand("integrations key create <name>", {
       ["Pass --scope with one of these:", ...known.map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
     );
   }
+
   const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
   if (flags.limit === undefined && (flags.period ?? flags.currency) !== undefined) {
     throw usageError("--period and --currency need --limit", "Pass --limit with an amount.");
   }
   const limit = flags.limit === undefined ? undefined : await parseLimit(cli.client, flags.limit, flags);
+
   const secret = await keys.create(name, scopes, { captureQuotaBytes: quota, limit });
   if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
   cli.session.io.err("Store this API key now. It cannot be shown again.\n");
@@ -183,7 +185,8 @@ const auditCommand = databaseCommand("integrations audit", {
   csv: true,
   onAnyReplica: true,
 }).onOpen(async ({ cli, shared, library }, flags: AuditQuery) => {
-  const { items, next } = await library.readAuditLog(await library.RequestStore.open(shared), flags);
+  const requests = await library.RequestStore.open(shared);
+  const { items, next } = await library.readAuditLog(requests, flags);
   const rows = items.map((it) => ({ ...it, transactions: cli.out.items(it.transactions, " ") }));
   cli.out.list(
     ["cursor", "created", "caller", "task", "status", "transactions", "input"],

@@ -184,9 +184,11 @@ function busyCores({ nodes, localNodes, generators, host, when, stage }: Evidenc
       advice: "Give the node more cores.",
     };
   }
+
   if (host === undefined || !usesAllCores(host)) return undefined;
   // Other programs on the host do not limit threads that are mostly idle.
   if ([...localNodes, ...generators].every((it) => it.busyPercent < SPARE_PERCENT)) return undefined;
+
   const cpuOf = (list: readonly Usage[]) => list.reduce((sum, it) => sum + it.cpuPercent, 0);
   const own = cpuOf(generators);
   const ofNodes = cpuOf(localNodes);

@@ -184,7 +184,7 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
 }
 
 /** Reads the workload file and the flags. */
-async function settingsOf(
+async function loadSettings(
   { io, apis }: Session,
   file: string | undefined,
   flags: LoadFlags,
@@ -218,7 +218,7 @@ export function addLoadCommand(
     .action(async (file: string | undefined, flags: LoadFlags, command: Command) => {
       const session = sessionOf(command);
       const { io, options } = session;
-      const settings = await settingsOf(session, file, flags);
+      const settings = await loadSettings(session, file, flags);
       if (settings.workload.kind === "custom") {
         io.superviseUserCode?.((error) =>
           io.err(`The workload failed outside a step: ${describeFailure(error)}. Await every promise.\n`),

@@ -88,6 +88,7 @@ function curvesOf(run: Measurements): readonly string[] {
       "<p>To plot the results by load, run several stages or a ramp, such as <code>--rate 10..200</code>.</p>",
     ];
   }
+
   const targetOf = (period: Period) => period.target ?? 0;
   const periods = run.stagePeriods.toSorted((a, b) => targetOf(a) - targetOf(b));
   const rates = (of: (period: Period) => number) => periods.map((it) => ({ x: targetOf(it), y: of(it) }));

@@ -126,7 +126,10 @@ export async function sendOnSchedule(
   return { delayed, unsent };
 }
 
-/** `send` returns how long its sender must wait before the next request. */
+/**
+ * Runs `concurrency` senders, each with one request in flight, until the stages end. Senders above the current
+ * `limit` pause. `send` returns how long its sender must wait before the next request.
+ */
 async function sendInClosedLoop(
   { stages, concurrency, share = WHOLE }: LoadPlan,
   send: (seq: number, dueAt: number) => Promise<number>,
@@ -135,18 +138,25 @@ async function sendInClosedLoop(
 ): Promise<Counts> {
   const until = performance.now() + durationOf(stages);
   let next = 0;
+  // The processes of a run interleave their sequence numbers, so that no two use the same.
+  const takeSeq = (): number => {
+    const seq = share.index + share.count * next;
+    next += 1;
+    return seq;
+  };
+
   const runSender = async (sender: number): Promise<void> => {
     while (!stopped.aborted && performance.now() < until) {
       const isActive = sender < (limit?.value ?? concurrency);
-      const retryMs = isActive
-        ? await send(share.index + share.count * next++, performance.now())
-        : DEFAULT_RETRY_MS;
+      const retryMs = isActive ? await send(takeSeq(), performance.now()) : DEFAULT_RETRY_MS;
+
       const remainingMs = until - performance.now();
       if (retryMs > 0) await systemTimer.sleep(Math.max(0, Math.min(retryMs, remainingMs)), stopped);
       // A long Retry-After must not extend the run.
       if (retryMs >= remainingMs) break;
     }
   };
+
   await Promise.all(Array.from({ length: concurrency }, (_, sender) => runSender(sender)));
   return { delayed: 0, unsent: 0 };
 }

@@ -19,6 +19,7 @@ function flush(): void {
 async function handle(message: ParentMessage): Promise<void> {
   if (message.kind === "stop") return stop.abort();
   if (message.kind === "start") return started.resolve();
+
   const run = await prepareGenerator(message.plan, stop.signal, {
     onSample: (it) => samples.push(it),
     onReading: (at, values) => send({ kind: "reading", at, values }),
@@ -27,6 +28,7 @@ async function handle(message: ParentMessage): Promise<void> {
       send({ kind: "failure", text });
     },
   });
+
   send({ kind: "ready" });
   await started.promise;
   const result = await run();

@@ -118,6 +118,10 @@ export function randomName(): string {
 /** Sends a transaction of the setup, and throws unless it succeeds. `step` describes it for the error. */
 type SubmitStep = (transaction: SignedTransaction, step: string) => Promise<void>;
 
+/**
+ * Registers the design, the machines and the instruments in parallel. `retirements` grows as records are
+ * created, so it is also valid after a setup that failed halfway.
+ */
 export class ManufacturingSetup {
   readonly retirements: Retirement[] = [];
   private readonly options: ManufacturingOptions;
@@ -183,6 +187,7 @@ export class ManufacturingSetup {
     const body = this.first("standards-body");
     const auditor = this.first("auditor");
     const until = fromNow(CALIBRATION);
+
     const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
     const standard = createdId("stnd", await this.send(body, op("standard.publish", edition)));
     this.retirements.push({ by: body, operation: op("standard.withdraw", { standard }) });
@@ -190,6 +195,7 @@ export class ManufacturingSetup {
       body,
       op("accreditation.grant", { standard, holder: auditor.id, office: "auditor", until }),
     );
+
     return await allEnded(
       this.options.parties.inspector.map(async (owner) => {
         const instrument = await this.addMachine(owner, "instrument");

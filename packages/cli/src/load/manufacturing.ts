@@ -58,6 +58,10 @@ function advance(order: OpenOrder): void {
   order.step = order.steps.next(transaction).value ?? undefined;
 }
 
+/**
+ * Schedules the steps of the open orders. An order is out of `ready` while its step is in flight, so it never
+ * takes two steps at once. A transaction whose outcome is unknown is sent again, and not signed again.
+ */
 export class Manufacturing implements Workload {
   private readonly plan: ManufacturingPlan;
   private readonly signal: AbortSignal;
@@ -101,7 +105,8 @@ export class Manufacturing implements Workload {
       if (isRefused && "by" in step) {
         this.refused += Number(hasEscrow(order));
       } else if (order.step !== undefined) {
-        this.ready.splice(this.ready.findLastIndex((it) => it.startedAt < order.startedAt) + 1, 0, order);
+        const lastOlder = this.ready.findLastIndex((it) => it.startedAt < order.startedAt);
+        this.ready.splice(lastOlder + 1, 0, order);
       }
       return code;
     });

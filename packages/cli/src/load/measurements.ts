@@ -93,6 +93,10 @@ function increment<Key>(counts: Map<Key, number>, key: Key, by = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + by);
 }
 
+/**
+ * Counts each sample in the totals, in its stage and in its interval of the timeline. It keeps only counters and
+ * histograms, and no samples.
+ */
 export class Measurements {
   readonly stages: readonly Stage[];
   readonly results = new Map<RequestResult, number>();

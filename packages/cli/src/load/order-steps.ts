@@ -179,12 +179,14 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
   const { sealIssuer, fabricator } = parties;
   const { seals: algorithm } = plan.order;
   if (algorithm === "none" || sealIssuer === undefined) return;
+
   const { chainId } = plan.nodes;
   const maker = fabricator.owner;
   const items = units.map((unit) => ({ unit, chip: newChip(algorithm) }));
   const provisioned = yield step("seal.provision", sealIssuer, () =>
     Promise.all(items.map(({ chip }) => provisionSeal(chainId, chip, sealIssuer.id))),
   );
+
   const seals = items.map((it, at) => ({ ...it, seal: createdId("seal", provisioned, at) }));
   yield step("seal.bind", maker, () =>
     Promise.all(seals.map(({ chip, seal, unit }) => bindSeal(chainId, chip, { seal, unit, slot: "main" }))),

@@ -37,11 +37,12 @@ export async function readerOf(
   return first(workload.kind === "payments" ? workload.keys : workload.keys.buyer);
 }
 
-/** Undefined if the key has no account on this network. */
+/** Looks up the account of a local key. Returns undefined if the key has none on this network. */
 async function findAccount(session: Session, name: string): Promise<Id<"acct"> | undefined> {
   try {
     // These accounts receive the payments, so a node must not be able to choose them.
-    return await accountOfKey(session, Buffer.from(await session.keys.publicKey(name), "hex"));
+    const publicKey = Buffer.from(await session.keys.publicKey(name), "hex");
+    return await accountOfKey(session, publicKey);
   } catch (error) {
     if (toCliError(error)?.exit === EXIT.notFound) return undefined;
     throw error;
@@ -71,14 +72,18 @@ async function requireRole(session: Session, id: Id<"acct">, role: Role, name: s
   );
 }
 
-/** I-13: the community fund's key cannot act. A node accepts its transactions, but they only time out. */
-async function obstacleOf({ api }: Session, id: Id<"acct"> | undefined): Promise<string | undefined> {
+/**
+ * Returns why an account cannot send load, or undefined if it can. The community fund's key cannot act (I-13): a
+ * node accepts its transactions, but they only time out.
+ */
+async function findObstacle({ api }: Session, id: Id<"acct"> | undefined): Promise<string | undefined> {
   if (id === undefined) return "it has no account on this network";
   const { status } = (await api.participant(id)).record;
   return status === "FUND" ? "it belongs to the community fund" : undefined;
 }
 
-async function partiesOf(
+/** Reads the secret key and the account of each named key. Throws if a key cannot act, or lacks `role`. */
+async function unlockParties(
   session: Session,
   { names, source }: KeyNames,
   role?: Role,
@@ -87,7 +92,7 @@ async function partiesOf(
   // Sequential, because each key may prompt for its passphrase.
   for (const name of names) {
     const id = await requireAccount(session, name, source);
-    const obstacle = await obstacleOf(session, id);
+    const obstacle = await findObstacle(session, id);
     if (obstacle !== undefined) {
       throw usageError(`${source}: cannot use key ${name}: ${obstacle}`, "Choose another key.");
     }
@@ -100,7 +105,8 @@ async function partiesOf(
 async function registeredKeys(session: Session): Promise<KeyNames> {
   const names: string[] = [];
   for (const name of session.keys.names()) {
-    const obstacle = await obstacleOf(session, await findAccount(session, name));
+    const id = await findAccount(session, name);
+    const obstacle = await findObstacle(session, id);
     if (obstacle === undefined) names.push(name);
     else session.io.err(`Skipping key ${name}: ${obstacle}.\n`);
   }
@@ -109,7 +115,8 @@ async function registeredKeys(session: Session): Promise<KeyNames> {
 
 async function fundedParties(session: Session, nodes: Nodes, currency: string): Promise<readonly Party[]> {
   const funded: Party[] = [];
-  for (const party of await partiesOf(session, await registeredKeys(session))) {
+  const registered = await registeredKeys(session);
+  for (const party of await unlockParties(session, registered)) {
     // In members mode, only its holder can read a balance.
     const { items } = await itemAt(apisOf(nodes, party), 0).balances(party.id, {
       signal: session.io.interrupted,
@@ -123,7 +130,7 @@ async function fundedParties(session: Session, nodes: Nodes, currency: string): 
 }
 
 async function preparePayments(session: Session, nodes: Nodes, { keys, ...settings }: PaymentsSettings) {
-  const all = await (keys ? partiesOf(session, keys) : fundedParties(session, nodes, settings.currency));
+  const all = await (keys ? unlockParties(session, keys) : fundedParties(session, nodes, settings.currency));
   const parties = [...new Map(all.map((it) => [bytesToHex(it.id), it])).values()];
   if (parties.length < 2) {
     throw usageError(
@@ -134,7 +141,7 @@ async function preparePayments(session: Session, nodes: Nodes, { keys, ...settin
   return { ...settings, nodes, parties };
 }
 
-async function arbiterOf(session: Session, { names, source }: KeyNames): Promise<Id<"acct">> {
+async function requireArbiter(session: Session, { names, source }: KeyNames): Promise<Id<"acct">> {
   const name = itemAt(names, 0);
   const written = idFromText("acct", name);
   const id = isRejection(written) ? await requireAccount(session, name, source) : written;
@@ -142,7 +149,7 @@ async function arbiterOf(session: Session, { names, source }: KeyNames): Promise
   return id;
 }
 
-/** Without a genesis nothing can be proven, so this assumes the default. */
+/** Reads the minimum arbiter fee. Without a genesis nothing can be proven, so this assumes the default. */
 async function minArbiterFee(session: Session): Promise<Amount> {
   const { number, defaultValue } = PARAMETERS.arbiterFeeMin;
   const light = await session.light();
@@ -161,7 +168,8 @@ async function requireCurrency({ api }: Session, code: string): Promise<void> {
 async function prepareManufacturing(session: Session, nodes: Nodes, settings: ManufacturingSettings) {
   const { currency, order, keys } = settings;
   await requireCurrency(session, currency);
-  const load = (part: Part) => partiesOf(session, keys[part], PART_ROLES[part]);
+
+  const load = (part: Part) => unlockParties(session, keys[part], PART_ROLES[part]);
   const parties = {
     buyer: await load("buyer"),
     maker: await load("maker"),
@@ -172,8 +180,9 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
     "standards-body": await load("standards-body"),
     auditor: await load("auditor"),
   };
-  const arbiter = await arbiterOf(session, settings.arbiter);
+  const arbiter = await requireArbiter(session, settings.arbiter);
   const arbiterFee = await minArbiterFee(session);
+
   session.io.err(
     `Each order costs its buyer ${order.units} minor units of ${currency}. Until it settles, the buyer and the maker also deposit ${arbiterFee} each.\n`,
   );
@@ -182,7 +191,7 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
-async function taskAccessOf(session: Session, nodes: Nodes): Promise<TaskAccess> {
+async function readTaskAccess(session: Session, nodes: Nodes): Promise<TaskAccess> {
   const point = await session.trusted();
   return {
     nodes,
@@ -197,11 +206,11 @@ async function prepareSeries(
   { currency, keys, shape }: SeriesSettings,
 ): Promise<SeriesPlan> {
   const parties = {
-    supplier: itemAt(await partiesOf(session, keys.supplier, "supplier"), 0),
-    maker: itemAt(await partiesOf(session, keys.maker, "maker"), 0),
-    buyer: itemAt(await partiesOf(session, keys.buyer), 0),
+    supplier: itemAt(await unlockParties(session, keys.supplier, "supplier"), 0),
+    maker: itemAt(await unlockParties(session, keys.maker, "maker"), 0),
+    buyer: itemAt(await unlockParties(session, keys.buyer), 0),
   };
-  const access = { ...(await taskAccessOf(session, nodes)), parties };
+  const access = { ...(await readTaskAccess(session, nodes)), parties };
   session.io.err("Registering parts, placing purchase orders and delivering raw material.\n");
   const companies = companiesOf(access, session.io.interrupted);
   const line = await setUpLine(companies, shape, { batches: SERIES_BATCHES_MAX, currency });
@@ -209,8 +218,8 @@ async function prepareSeries(
 }
 
 /**
- * Returns the nodes' releases. Orders move to the next node after a failure, so the preflight would not report a node
- * that is down.
+ * Throws unless every node answers and is on the session's chain, and returns the nodes' distinct releases. The
+ * preflight cannot replace this check, because an order moves to the next node after a failure.
  */
 export async function checkNodes(session: Session): Promise<readonly string[]> {
   const expected = await session.chainId();
@@ -228,6 +237,7 @@ export async function checkNodes(session: Session): Promise<readonly string[]> {
   return [...versions];
 }
 
+/** Unlocks the workload's keys and runs its setup. Returns the plan from which a generator makes requests. */
 export async function prepareWorkload(
   session: Session,
   workload: Settings["workload"],
@@ -238,11 +248,10 @@ export async function prepareWorkload(
 
   if (workload.kind === "custom") {
     const { path } = workload;
-    const parties = await partiesOf(session, await keysOfFile(path));
-    return await setUpCustom(
-      { ...(await taskAccessOf(session, nodes)), path, parties },
-      session.io.interrupted,
-    );
+    const keys = await keysOfFile(path);
+    const parties = await unlockParties(session, keys);
+    const access = await readTaskAccess(session, nodes);
+    return await setUpCustom({ ...access, path, parties }, session.io.interrupted);
   }
   if (workload.kind === "series") return await prepareSeries(session, nodes, workload);
   return workload.kind === "payments"

@@ -80,7 +80,7 @@ export class History {
     }
   }
 
-  /** Undefined if the readings cover less than half of the window. */
+  /** The mean CPU usage and peak memory in a window. Undefined if the readings cover less than half of it. */
   usage({ from, to }: Window): Usage | undefined {
     const overlapOf = (it: Window) => Math.min(to, it.to) - Math.max(from, it.from);
     const parts = this.intervals.filter((it) => overlapOf(it) > 0);
@@ -147,6 +147,7 @@ export async function poll(
   } while (elapsed() < ms && !stopped.aborted);
 }
 
+/** Holds one history of readings for each node, for each generator process and for this host. */
 export class Resources {
   readonly nodes: readonly History[];
   /** The nodes with a loopback address. */

@@ -79,6 +79,7 @@ function activityLines({ activity }: Overview, columns: number): readonly Line[]
   const items = activity.items.slice(0, -1);
   const latest = items.at(-1);
   if (latest === undefined) return [field("Throughput", "measuring"), field("Finality", "measuring")];
+
   const perSecond = (value: number) => count((value * NANOS_PER_SECOND) / Math.max(1, Number(activity.step)));
   const { transactions, blocks, latency } = latest;
   const rates = `${perSecond(transactions)} tx/s, ${perSecond(blocks)} blocks/s`;
@@ -144,6 +145,7 @@ function healthCells({ key, health, isInSet }: OverviewValidator, { status }: Ov
   // A follower need not be connected to every validator, and only validators in the set answer pings.
   if (!isConnected) return [status.isValidator ? ["down", "red"] : "none"];
   if (ping === undefined) return [isInSet ? ["silent", "yellow"] : ["up", "green"], "-", "-", "-", version];
+
   const { clockOffset, roundTrip, blocksBehind } = ping;
   const offset = `${clockOffset < 0 ? "-" : "+"}${duration(clockOffset)}`;
   const isSkewed = Math.abs(clockOffset) - Number(roundTrip) / 2 > CLOCK_WARNING_MS * NANOS_PER_MS;

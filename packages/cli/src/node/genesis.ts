@@ -230,7 +230,7 @@ async function signAndSave(session: Session, file: string, draft: GenesisDraft, 
   session.out.record({ file, signed, missing, chainId: chainIdOf(draft) });
 }
 
-/** Undefined until the genesis is complete. */
+/** The chain id that the draft yields, or undefined until the genesis is complete. */
 function chainIdOf(draft: GenesisDraft): string | undefined {
   const { chainId } = draft;
   return isRejection(chainId) ? undefined : chainId;

@@ -47,15 +47,13 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
       if (passphraseFile !== undefined && name in FORWARDED_COMMANDS) {
         flags.push("--passphrase-file", passphraseFile);
       }
+
       const code = await runNodeBinary(io, [...words, ...flags, ...args]);
+
+      const hasRecoveredKey =
+        name === "recover" && args[0] === "key" && code === EXIT.ok && !args.includes("--help");
       // The other members' nodes do not know the new key.
-      if (
-        name === "recover" &&
-        args[0] === "key" &&
-        channel !== undefined &&
-        code === EXIT.ok &&
-        !args.includes("--help")
-      ) {
+      if (hasRecoveredKey && channel !== undefined) {
         io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
       }
       setExit(code);

@@ -13,7 +13,7 @@ import type { Session } from "../session/session.ts";
 import { TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 
-async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
+async function requireCurrentKey(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
   const { items } = await session.api.call(listValidators);
   const current = items.find((it) => it.isInSet && equalBytes(it.record.participant, operator));
   const name = idToText("acct", operator);
@@ -21,6 +21,7 @@ async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uin
     const advice = "Run `touchmark chain validators` to see the operators, or use another --as key.";
     throw notFoundError(`${name} has no validator`, advice, "NO_VALIDATOR");
   }
+
   const light = await session.light();
   const proven = light && (await light.read(validators, current.key)).value;
   if (light !== undefined && (proven === undefined || !equalBytes(proven.participant, operator))) {
@@ -34,18 +35,22 @@ async function rotate(session: Session, signer: Signer, options: SubmitFlags): P
   const { chainId, by } = await resolveActor(session, options);
   const { publicKey: newKey } = signer;
   const proof = new ProofBuilder(chainId).validatorKey(signer, by);
-  const rotation = op("validator.rotate", { key: await currentKeyOf(session, by), newKey, proof });
+  const rotation = op("validator.rotate", { key: await requireCurrentKey(session, by), newKey, proof });
   // The current key is left out, because it changes once the replacement has succeeded.
   await signAndSubmit(session, rotation, options, `node validator replace ${bytesToHex(newKey)}`);
 }
 
-/** The rotation comes first, so that it does not depend on the main chain. A repeated command only claims the new key. */
+/**
+ * Rotates the validator key in the channel, and claims the new key on the main chain. The rotation comes first,
+ * so that it does not depend on the main chain. A repeated command only claims the new key.
+ */
 async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
   const light = await session.light();
   const entry = await light?.read(validators, signer.publicKey);
   const isRotated = entry?.value !== undefined;
   if (!isRotated) await rotate(session, signer, options);
   if (options.signOnly === true || session.isDryRun) return;
+
   const id = savedChannelId(session, channel);
   const flags = options.as === undefined ? {} : { as: options.as };
   await withInvocation(session.on(undefined), flags, async (main) => {

@@ -43,11 +43,13 @@ export function withChannelAdvice(
   const stopped = isUnreachable ? channels.withNode(cause.subject) : undefined;
   const needsVote = channel !== undefined && error.code === "ROLE_MISSING";
   const general = needsVote ? error.advice.replace(REGISTRAR_ADVICE, ROLE_ADVICE) : error.advice;
+
   // A command in a channel can also fail on the main chain's trust. The error's subject is a chain id.
   const genesis = channel !== undefined && isTrustError(cause) ? channels.get(channel).genesis : undefined;
   if (genesis && cause instanceof ClientError && cause.subject === channelGenesisOf(genesis)?.mainChainId) {
     return error;
   }
+
   const advice =
     stopped === undefined
       ? general.replaceAll(/(?<=`touchmark )[^`]+(?=`)/g, (it) => withChannelFlag(it, channel))

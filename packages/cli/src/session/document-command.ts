@@ -70,7 +70,8 @@ export function documentCommand(
         (contents.length > 1 ? out?.replace(/(\.pdf)?$/, `-${at + 1}.pdf`) : out) ?? content.fileName;
       let pdf = await documents.documentToPdf(content);
       if (!pdf.isComplete && font !== undefined) {
-        const bytes = await readAllBytes((await fileInput(font)).source.stream(0));
+        const fontFile = await fileInput(font);
+        const bytes = await readAllBytes(fontFile.source.stream(0));
         pdf = await documents.documentToPdf(content, await documents.trueTypeFont(font, bytes));
       }
       if (!pdf.isComplete) {

@@ -74,6 +74,10 @@ export function parsePeriod(flag: string, text: string): Duration {
 /** The invocations of one command, by channel name. The main chain's key is undefined. */
 type Chains = Map<string | undefined, Invocation>;
 
+/**
+ * One run of a command on one chain. It connects a task client to the user's keys, the journal and the terminal.
+ * A command that acts on several chains has one invocation for each, which `on` finds or opens.
+ */
 export class Invocation {
   readonly session: Session;
   readonly client: TaskClient;
@@ -177,7 +181,10 @@ export class Invocation {
   /** The participant of --for or of the selected key. Undefined without a key, or if it is not registered. */
   async reader(): Promise<Id<"acct"> | undefined> {
     if (this.client.options.for !== undefined) return this.client.options.for;
-    return this.hasKey ? await this.client.holderOf(await this.client.publicKey()) : undefined;
+    if (!this.hasKey) return undefined;
+
+    const publicKey = await this.client.publicKey();
+    return await this.client.holderOf(publicKey);
   }
 
   /** Finds a participant by the name of a local key, its name on the ledger, its id or an id prefix. */
@@ -321,16 +328,24 @@ export class Invocation {
   private async confirm(summary: Summary): Promise<boolean> {
     const { io, isJson, isDryRun } = this.session;
     this.progress.clear();
+
     const { yes, acceptTerms } = this.flags;
     if (acceptTerms !== undefined || (yes === true && !isDryRun)) {
       requireAcceptedTerms(summary, acceptTerms, "--accept-terms");
     }
     this.terms = summary.terms ?? this.terms;
+
     const isAsked = yes !== true && !isDryRun;
     // The question goes to standard error, so its summary must too, in case standard output is redirected.
-    if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
-    else if (isAsked || isDryRun) io.err(`${JSON.stringify({ summary })}\n`);
-    else for (const it of summary.warnings ?? []) this.warn(it);
+    if (!isJson) {
+      const write = isAsked ? io.err : io.out;
+      write(formatSummary(io, summary));
+    } else if (isAsked || isDryRun) {
+      io.err(`${JSON.stringify({ summary })}\n`);
+    } else {
+      for (const warning of summary.warnings ?? []) this.warn(warning);
+    }
+
     const answer = isAsked ? await io.confirm("Continue?") : true;
     if (answer !== undefined) return answer;
     throw new CliError(

@@ -113,7 +113,7 @@ interface ChainClient {
 }
 
 /** Resolves to the first proven version that needs another program, or to undefined once `signal` has aborted. */
-async function otherVersionOf(
+async function waitForOtherVersion(
   chains: readonly ChainClient[],
   { pollMsMax, versionMin }: { readonly pollMsMax: number; readonly versionMin: number },
   signal: AbortSignal,
@@ -162,7 +162,7 @@ export async function runService(
   let restart: Restart | undefined;
   const pollMsMax = (next ?? previous) === undefined ? POLL_MS_MAX : POLL_MS_WITH_OTHER_PROGRAM;
   const versionMin = mayGoBack ? LEDGER_VERSION : 0;
-  void otherVersionOf(chains, { pollMsMax, versionMin }, ended.signal).then((version) => {
+  void waitForOtherVersion(chains, { pollMsMax, versionMin }, ended.signal).then((version) => {
     if (version === undefined || ended.signal.aborted) return;
     const isLater = version > LEDGER_VERSION;
     const upgraded = next && { ...next, env: { ...next.env, [UPGRADED_VARIABLE]: "1" } };

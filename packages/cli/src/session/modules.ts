@@ -51,9 +51,11 @@ export async function saveChannelModules(
   modules: readonly ModulePackage[],
 ): Promise<void> {
   const nodeHome = session.channels.nodeHomeOf(channel);
-  for (const it of modules) {
-    await saveModule(directoryOf(session, channel), it);
-    if (existsSync(join(nodeHome, "config"))) await saveModule(nodeModulesDirectory(nodeHome), it);
+  for (const modulePackage of modules) {
+    await saveModule(directoryOf(session, channel), modulePackage);
+    if (existsSync(join(nodeHome, "config"))) {
+      await saveModule(nodeModulesDirectory(nodeHome), modulePackage);
+    }
   }
 }
 
@@ -124,6 +126,7 @@ export async function installChannelModule(
   const selected = selectedModules(session, channel);
   const genesis = modulesOfGenesis(session.channels.get(channel).genesis);
   const isKnown = [...genesis, ...selected].some((it) => equalBytes(it.digest, found.digest));
+
   if (!isKnown) requireUnmodified([...genesis, ...selected], found);
   if (withModule<CustomModuleEntry>(selected, found).length > CUSTOM_MODULES_MAX) {
     throw usageError(`the channel already runs ${CUSTOM_MODULES_MAX} modules`, "Extend one of them instead.");
@@ -133,6 +136,7 @@ export async function installChannelModule(
     checkModuleChange(current, found);
     requireFreeCommands(withModule(current, found));
   }
+
   await saveChannelModules(session, channel, [found]);
 }
 

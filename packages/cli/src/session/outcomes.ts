@@ -17,7 +17,7 @@ export function outcomeRow({ txid, kind, code, title, height }: Outcome) {
   return { txid: bytesToHex(txid), status: kind, height, code, reason: title };
 }
 
-/** Throws unless the transaction succeeded or the caller did not wait for it. */
+/** Prints a transaction's outcome. Throws unless it succeeded or the caller did not wait for it. */
 export async function printOutcome(
   session: Session,
   outcome: Outcome & { readonly isResent?: boolean },
@@ -27,6 +27,7 @@ export async function printOutcome(
   const ids = await createdIds(session, outcome);
   const created = ids.length === 0 ? undefined : ids.join(" ");
   out.record({ ...outcomeRow(outcome), ...(isJson ? { created: ids, isProven, isResent } : { created }) });
+
   if (isResent === true) {
     out.note("An earlier run of this command signed this transaction. Nothing new was signed.");
   }
@@ -35,7 +36,8 @@ export async function printOutcome(
   } else if (kind !== "rejected") {
     out.verification(isProven);
   }
-  if (kind !== "ok" && kind !== "received") throw await failureOf(session, outcome);
+
+  if (kind !== "ok" && kind !== "received") throw await explainFailure(session, outcome);
 }
 
 /** The outcome is already known, so a failure to read its events must not change the exit code. */
@@ -57,7 +59,7 @@ const FAILURE_MESSAGES: Partial<Record<Outcome["kind"], string>> = {
   expired: "the transaction expired before it was ordered",
 };
 
-async function failureOf(session: Session, outcome: Outcome): Promise<CliError> {
+async function explainFailure(session: Session, outcome: Outcome): Promise<CliError> {
   const { kind, code = "FAILED" } = outcome;
   if (kind === "failed" && isSafeToSignAgain(outcome)) {
     const error = new TransactionError(outcome, await failureDetails(session.api, outcome));

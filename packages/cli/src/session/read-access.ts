@@ -102,7 +102,8 @@ export class ReadAccess {
 
   /** Signs in, even if a token is cached. */
   async signIn(api: Api, name: string): Promise<TokenResponse> {
-    const response = await api.signIn(nativeSignerOf(await this.options.keys.read(name)));
+    const signer = nativeSignerOf(await this.options.keys.read(name));
+    const response = await api.signIn(signer);
     writeDurably(await this.tokenPath(api, name), bytesToHex(response.token));
     return response;
   }

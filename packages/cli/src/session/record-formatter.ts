@@ -22,6 +22,10 @@ import {
 } from "@touchmark/tasks/internal";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
 
+/**
+ * Makes the JSON of a record readable by following its shape: ids get names, and amounts, quantities and times
+ * are formatted. It caches the label of each id, because a name may need a read from the node.
+ */
 export class RecordFormatter {
   private readonly client: TaskClient;
   private readonly labels = new Map<string, string>();
@@ -40,6 +44,7 @@ export class RecordFormatter {
       for (const item of json) items.push(await this.format(shape.of, item, units));
       return items;
     }
+
     if (!isObject(json)) return json;
     if (shape.kind === "tuple") return await this.fields(shape.fields, json, units);
     return shape.kind === "variant"
@@ -71,6 +76,7 @@ export class RecordFormatter {
     const id = entity?.idKind === undefined ? undefined : idFromText(entity.idKind, text);
     if (entity?.idKind === undefined || id === undefined || isRejection(id)) return text;
     if (kind === "acct") return await participantName(this.client, toId("acct", id));
+
     const short = shortId(entity.idKind, id);
     if (!isNamedKind(kind)) return short;
     try {

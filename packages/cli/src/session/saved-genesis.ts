@@ -4,7 +4,10 @@ import { usageError } from "../terminal/errors.ts";
 import type { Channels } from "./channels.ts";
 import type { Session } from "./session.ts";
 
-/** Undefined if the genesis is corrupt. Another format is an error, so that no command replaces its files. */
+/**
+ * Parses the genesis of a saved channel, or returns undefined if it is corrupt. A genesis in another format is
+ * an error, so that no command replaces the channel's files.
+ */
 export function readSavedGenesis(channels: Channels, name: string): ChannelGenesis | undefined {
   const { genesis } = channels.get(name);
   requireGenesisFormat(genesis, channels.directoryOf(name));

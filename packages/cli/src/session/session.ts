@@ -229,6 +229,7 @@ export class Session {
     await this.requireOwnMainChain();
     const genesis = await this.readGenesis();
     if (genesis === undefined) return undefined;
+
     const point = trustPointOf(genesis);
     const saved = this.network?.genesis;
     // The witnesses and the anchor apply only to the saved chain.
@@ -237,6 +238,7 @@ export class Session {
       (saved !== undefined &&
         genesisFormatMismatch(saved) === undefined &&
         trustPointOf(saved).chainId === point.chainId);
+
     const store = homeTrustStore(this.home, point.chainId);
     if (!isSaved) return { ...point, store };
     return { ...point, store, witnesses: this.network?.witnesses, readCheckpoint: () => this.readAnchor() };

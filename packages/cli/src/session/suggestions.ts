@@ -25,15 +25,18 @@ export function flagOf(name: string, field: AnyField | undefined): string {
   return field?.options.flag ?? name.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
 }
 
+/** The words for one field in a suggested command. A required field without a value gets a placeholder. */
 function wordsOf(name: string, field: AnyField | undefined, value: string | undefined): readonly string[] {
   const flag = flagOf(name, field);
   const control = field?.kind.control;
   const isNeeded = field?.options.isRequired === true && field.options.condition === undefined;
   if (control?.kind === "provided" || (value === undefined && !isNeeded)) return [];
+
   if (control?.kind === "choice" && control.isFlags) {
     return [(value === undefined ? control.choices : [value]).map((it) => `--${it}`).join("|")];
   }
   if (control?.kind === "flag") return [`--${flag}`];
+
   const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
   const placeholder = control?.kind === "choice" ? control.choices.join("|") : `${missing}`.toUpperCase();
   // Another participant may have chosen the value, which must not become a flag.

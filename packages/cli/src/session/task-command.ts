@@ -90,7 +90,7 @@ function mayBeMisplaced(command: Command, field: AnyField | undefined, { code }:
   return hasSeveral && field?.options.isPositional === true && (code === "USAGE" || code === "NOT_FOUND");
 }
 
-async function entryOf(cli: Invocation, name: string, field: AnyField, word: string): Promise<Entry> {
+async function readEntry(cli: Invocation, name: string, field: AnyField, word: string): Promise<Entry> {
   if (field.kind.control.kind !== "file") {
     // A task treats empty text as a value that was left out. An unset shell variable must not select a default.
     if (word !== "") return word;
@@ -118,7 +118,7 @@ export function addFields(command: Command, declared: TaskOrRead, omit: readonly
     const entries: Record<string, Entry[]> = {};
     for (const { name, field, read } of fields) {
       entries[name] = await Promise.all(
-        [read() ?? []].flat().map((it) => entryOf(cli, name, field, `${it}`)),
+        [read() ?? []].flat().map((it) => readEntry(cli, name, field, `${it}`)),
       );
     }
     try {

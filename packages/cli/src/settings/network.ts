@@ -57,7 +57,10 @@ async function trustNetwork(session: Session, text: string | undefined, flags: T
     await light.acceptCheckpoint(parseFingerprint(text));
     return printTrust(session, light, "trusted");
   }
-  if (flags.ownNode === true) await light.acceptCheckpoint(await light.claimedFingerprint());
+  if (flags.ownNode === true) {
+    const claimed = await light.claimedFingerprint();
+    await light.acceptCheckpoint(claimed);
+  }
   await light.readHead().catch((error: unknown) => {
     printTrust(session, light, "not verified");
     throw error;
@@ -103,9 +106,11 @@ const addCommand = command("config network add <name>", {
     const advice = "Pass the genesis file from a validator with --trust GENESIS, or pass --unverified.";
     throw usageError("no genesis given, so the nodes' responses could not be verified", advice);
   }
+
   const nodes = node.map((url) => new Api({ url }).url);
   const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
   const chainId = genesis === undefined ? undefined : trustGenesis(genesis, NATIVE_CRYPTO).chainId;
+
   session.networks.put(name, {
     nodes,
     genesis: isObject(genesis) ? genesis : undefined,

@@ -87,13 +87,16 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
   const { io, out, root } = session;
   const directory = new OperatorDirectory(session);
   const request = directory.readRequest();
+
   const network = parseNetworkFile(await readJson(io, file));
   if (flags.fingerprint !== undefined) requireFingerprint(network, flags.fingerprint);
   checkNetworkFile(network, request);
   if (!hasValidator(request)) return await joinWithoutValidator(session, network, request, flags);
+
   const tls = await readTls(io, flags, endpointOf(request).host);
   const secret = await directory.openSecret(network);
   await review(session, network, request, flags);
+
   const plan = { network, request, secret, tls, hasNewKey: flags.newKey === true };
   const isNew = await new NodeHome(session, directory).create(plan);
   out.note(

@@ -74,10 +74,14 @@ export class NodeHome {
     this.ready = join(this.staging, "ready");
   }
 
-  /** Returns false if the home existed already. */
+  /**
+   * Creates the node's home, after completing any move that was interrupted. Returns false if a matching home
+   * existed already. A home that does not match the plan is replaced, but only if its node has never run.
+   */
   async create(plan: HomePlan): Promise<boolean> {
     const wasInterrupted = existsSync(this.ready);
     this.moveIntoPlace();
+
     if (["config", "data"].some((it) => existsSync(this.at(it)))) {
       const accepted = this.directory.readNetwork();
       if (accepted === undefined || !this.belongsTo(accepted)) {
@@ -94,6 +98,7 @@ export class NodeHome {
       }
       this.discardUnused(accepted);
     }
+
     await this.requireValidatorKey(plan);
     this.build(plan);
     this.moveIntoPlace();

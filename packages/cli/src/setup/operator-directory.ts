@@ -33,6 +33,7 @@ export class OperatorDirectory {
         "Omit --channel, and remove the devnet with `touchmark config network remove`, or use another --home.",
       );
     }
+
     this.session = session;
     this.path = join(session.root, "operator");
     this.requestFile = join(this.path, "request.json");

@@ -48,6 +48,7 @@ function detailsOf(network: string, flags: RequestFlags) {
     );
   }
   if (host !== undefined) checkHost(host);
+
   const issues = [...new Set(flags.issues)];
   const attests = [...new Set(flags.attests)];
   const offices = [...issues.map(() => "issuer"), ...attests.map(() => "attestor")];

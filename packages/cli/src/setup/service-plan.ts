@@ -35,7 +35,10 @@ export interface Installation {
   readonly passphrase: string | undefined;
 }
 
-/** Undefined if nothing is left to move out of `home`. */
+/**
+ * Returns the directory whose files must move into the service's home, or undefined if nothing is left to move.
+ * Throws if there is nothing to install, or if both directories hold a node.
+ */
 export function sourceOf({ root }: SystemHost, service: Service, home: string): string | undefined {
   const target = join(root, homeOf(service));
   const isInstalled = existsSync(join(target, service.marker));

@@ -60,8 +60,15 @@ function requireSystemd({ root }: Session, service: Service, program: readonly s
   }
 }
 
-/** A key's passphrase is verified first, because the service would otherwise fail only after the move. */
-async function passphraseOf(session: Session, service: Service, home: string): Promise<string | undefined> {
+/**
+ * Returns the passphrase of the validator key, or else the content of --passphrase-file. A key's passphrase is
+ * verified first, because the service would otherwise fail only after the move.
+ */
+async function obtainPassphrase(
+  session: Session,
+  service: Service,
+  home: string,
+): Promise<string | undefined> {
   const { keys, io, options } = session;
   const passphrase = await keys.custodianPassphrase(join(home, service.keyFile), "the validator key");
   if (passphrase !== undefined || options.passphraseFile === undefined) return passphrase;
@@ -86,7 +93,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
   const isFirst = source !== undefined && existsSync(join(source, service.marker));
   const needsPassphrase = isFirst || !isStored || session.options.passphraseFile !== undefined;
   const passphrase = needsPassphrase
-    ? await passphraseOf(session, service, isFirst ? source : homeOf(service))
+    ? await obtainPassphrase(session, service, isFirst ? source : homeOf(service))
     : undefined;
 
   const options = { program, flags: extra, hasPassphrase: isStored || passphrase !== undefined };

@@ -25,7 +25,7 @@ export interface ApiTls {
   readonly name: string;
 }
 
-/** Undefined without TLS flags. */
+/** Reads the certificate and its key, and checks that they match the API's name. Undefined without TLS flags. */
 export async function readTls(io: Io, flags: TlsFlags, host: string): Promise<ApiTls | undefined> {
   const { tlsCert, tlsKey, tlsName: name = host } = flags;
   if ((tlsCert ?? tlsKey ?? flags.tlsName) === undefined) return undefined;
@@ -33,6 +33,7 @@ export async function readTls(io: Io, flags: TlsFlags, host: string): Promise<Ap
     throw usageError("TLS needs a certificate and its key", "Pass both --tls-cert and --tls-key.");
   }
   checkHost(name, "--tls-name");
+
   const cert = await readText(io, tlsCert);
   const key = await readText(io, tlsKey);
   const problem = tlsProblem({ cert, key });
@@ -40,6 +41,7 @@ export async function readTls(io: Io, flags: TlsFlags, host: string): Promise<Ap
     const advice = "Pass a PEM certificate chain, and the unencrypted key of its first certificate.";
     throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key: ${problem}`, advice);
   }
+
   const certificate = new X509Certificate(cert);
   if ((isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) === undefined) {
     throw usageError(

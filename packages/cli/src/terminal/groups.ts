@@ -24,10 +24,10 @@ export function group(program: Command, path: string): Command {
 
 /** `summaries` are by path. Any other group is described as the noun that it is named after. */
 export function describeGroups(parent: Command, summaries: ReadonlyMap<string, string>, prefix = ""): void {
-  for (const it of parent.commands) {
-    const path = prefix + it.name();
-    if (it.description() === "") it.description(summaries.get(path) ?? describeNoun(it.name()));
-    describeGroups(it, summaries, `${path} `);
+  for (const child of parent.commands) {
+    const path = prefix + child.name();
+    if (child.description() === "") child.description(summaries.get(path) ?? describeNoun(child.name()));
+    describeGroups(child, summaries, `${path} `);
   }
 }
 

@@ -10,7 +10,7 @@ export function inDomain<T extends Command | Option>(domain: string | undefined,
   return item;
 }
 
-/** Undefined if the item is offered. */
+/** The disabled domain because of which the item is hidden. Undefined if the item is offered. */
 export function missingDomainOf(item: Command | Option): string | undefined {
   return hidden.get(item);
 }

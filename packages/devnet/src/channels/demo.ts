@@ -44,7 +44,7 @@ interface Chains {
   readonly channel: Actors;
 }
 
-async function clientOf({ main, channel }: Chains, name: string): Promise<TaskClient> {
+async function openLinkedClient({ main, channel }: Chains, name: string): Promise<TaskClient> {
   return linkClients({ main: await main.as(name), channel: await channel.as(name) });
 }
 
@@ -93,7 +93,7 @@ async function moveMoney(
   amounts: Partial<Record<Member, number>>,
 ): Promise<void> {
   const transfers = Object.entries(amounts).map(async ([name, amount]) => {
-    const { status } = await send(await clientOf(chains, name), {
+    const { status } = await send(await openLinkedClient(chains, name), {
       channel: chains.id,
       amount: Amount.of(amount),
       currency: CURRENCY,
@@ -140,9 +140,11 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
     publishProduct(actors, { title: "Winch", designer: "mia" }),
     equipMaker(actors, "mia"),
   ]);
+
   const { units, serials } = await makeStock(actors, design, { lots: [lot] });
   const unit = itemOf(units);
   await installUnit(mia, { unit: gearbox, into: unit, slot: "gearbox" });
+
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   await appointAssessors(actors, "mia", "certifier");
@@ -174,7 +176,7 @@ async function checkBalances({ out, channel }: Demo, chains: Chains, watches: re
 
 async function discloseWinch({ out }: Demo, chains: Chains, unit: Id<"unit">): Promise<void> {
   const subject = { kind: "unit", id: unit } as const;
-  const { id, url } = await disclose(await clientOf(chains, "mia"), {
+  const { id, url } = await disclose(await openLinkedClient(chains, "mia"), {
     channel: chains.id,
     subject,
     title: "Winch",

@@ -123,6 +123,7 @@ export async function makeStock(
   const [client, { machine, gauge, lot }] = await Promise.all([actors.as(maker), equipMaker(actors, maker)]);
   const prefix = `${serialPrefixOf(metadata.title)}-${uniqueTag()}`;
   const serials = Array.from({ length: quantity }, (_, at) => `${prefix}-${at + 1}`);
+
   const { job } = await startJob(client, {
     target: { version },
     type: "stock",
@@ -132,6 +133,7 @@ export async function makeStock(
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });
+
   const units = (await finishJob(client, { job, serials })).units.map((it) => it.unit);
   await inspectUnits(client, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   return { job, machine, units, serials };

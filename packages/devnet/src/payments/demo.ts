@@ -77,6 +77,7 @@ async function describePayment({ apis, actors }: Demo, { txid, node, label, ms }
   if (response === undefined || positions.size !== 1) {
     throw mismatchError(`the nodes disagree on the position of ${label}: ${[...positions].join(" | ")}`);
   }
+
   const timestamps = response.timestamps.map((it) => it.timestamp).sort((a, b) => (a < b ? -1 : 1));
   const [first = 0n] = timestamps;
   const sinceFirst = (time: bigint = first) => (Number(time - first) / 1_000_000).toFixed(2);
@@ -119,6 +120,7 @@ async function compareNodes({ apis, out, actors }: Demo, height: Height): Promis
   if (roots.length !== 1) {
     throw mismatchError(`the state roots at height ${height} differ: ${roots.join(", ")}`);
   }
+
   const rows: Row[] = [];
   for (const account of PAYERS) {
     const responses = await Promise.all(apis.map((api) => api.balances(actors.account(account))));
@@ -128,6 +130,7 @@ async function compareNodes({ apis, out, actors }: Demo, height: Height): Promis
     const free = itemOf(responses).items.find((it) => it.currency === CURRENCY)?.balance.free;
     rows.push({ account, balance: formatCents(free ?? 0) });
   }
+
   out.note("");
   out.list(["account", "balance"], rows, "No balances.");
   out.note(

@@ -107,15 +107,17 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   );
 }
 
-/** Returns Cy's lot. */
+/** Mia ships a batch, and Cy receives all but one pallet of it. Returns Cy's lot. */
 async function deliverInPart({ actors, out }: Demo, sensors: Supply, from: Id<"lot">): Promise<Id<"lot">> {
   const [mia, cy] = await Promise.all([actors.as("mia"), actors.as("cy")]);
   const number = nextNumber(actors, "B");
   const batch = await makeBatch(mia, sensors, { number, pieces: MADE, from, isSerialised: true });
+
   const packing = { perPallet: parseMeasurement(`${PER_PALLET}`), prefix: PREFIXES.mia };
   const reference = nextNumber(actors, "DN");
   const { id: shipment, ssccs } = await despatchLot(mia, sensors, batch, { ...packing, reference });
   out.note("", `Mia makes ${MADE} serialised sensors, and ships them on ${ssccs.length} pallets.`);
+
   const lot = await receiveLot(cy, { shipment, scans: ssccs.slice(1) });
   const { status, lines } = await cy.require(purchaseOrders, sensors.purchase);
   const received = MADE - PER_PALLET;

@@ -32,7 +32,8 @@ type Units = Readonly<Record<UnitName, Id<"unit">>>;
 async function supplyLot(actors: Actors, quantity: string): Promise<Id<"lot">> {
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
   const input = { material: MATERIAL, quantity: parseMeasurement(quantity), programme: "none" } as const;
-  return await handOverLot(sue, mia, (await createLot(sue, input)).lot);
+  const created = await createLot(sue, input);
+  return await handOverLot(sue, mia, created.lot);
 }
 
 /** Mia splits both lots and blends one part of each. The units use up the lots, apart from a small remainder. */
@@ -98,6 +99,7 @@ async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
     createCodes(mia, { units: [unit] }),
     assignMarket(mia, { units: [unit], market: "US" }),
   ]);
+
   const input = { ...itemOf(codes, 0), country: "FR" };
   const results = [
     await checkCode(carl, { ...input, code: "00000" }),
@@ -109,6 +111,7 @@ async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
     results.map((it) => it.result),
     ["wrong code", "first use", "already used"],
   );
+
   const { items } = await mia.api.call(listDiversions, { participant: actors.account("mia") });
   const reported = items.filter((it) => equalBytes(it.unit, unit)).map((it) => [it.source, it.country]);
   expectEqual("the diversions of wheel D", reported, [["code", "FR"]]);
@@ -186,6 +189,7 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
   const { actors, out } = demo;
   out.note("", "== Recall ==", "");
   const { damp, units } = await manufacture(demo);
+
   await Promise.all([
     sellTrolley(actors, units),
     sellUnit(actors, units["wheel B"], "mia", "alice"),
@@ -198,6 +202,7 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
     "Wheel D is meant for the US. Its scratch-off code is used in France, which Mia's diversion report shows.",
   );
   out.note("  The first check of the code succeeds. The second reports that it was already used.");
+
   const { recall } = await createRecall(await actors.as("sue"), { lot: damp, reason: REASON });
   out.note(
     "",

@@ -149,6 +149,7 @@ async function exchange({ actors, out }: Demo, sold: Id<"unit">, core: Id<"unit"
   });
   const { id: deposit, record } = await resolveCoreDeposit(carol, idToText("unit", sold));
   expectEqual("the deposit", `${record.status} ${record.amount}`, `HELD ${PRICES.deposit}`);
+
   await returnCore(carol, { deposit, core });
   await refundCoreDeposit(otto, { deposit });
   out.note(
@@ -165,10 +166,12 @@ async function claim({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
     actors.as("arbiter"),
   ]);
   const before = (await carol.get(unhonouredWarranties, actors.account("otto"))) ?? 0;
+
   const { claim: id } = await createWarrantyClaim(carol, { unit, note: "A vane broke after a week." });
   await answerWarrantyClaim(otto, { claim: id, answer: "reject", note: "The pump ran dry." });
   await disputeWarrantyAnswer(carol, { claim: id });
   await ruleOnWarrantyClaim(arbiter, { claim: id, decision: "uphold", reason: "The vane had an old crack." });
+
   const [warranty] = (await laterLifeOf(arbiter, unit)).warranties;
   expectEqual("Otto's count of unhonoured warranties", warranty?.warrantorUnhonoured, before + 1);
   out.note(

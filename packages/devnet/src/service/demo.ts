@@ -137,9 +137,11 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
       relayReadings(owner, { readings: [await reading(fleet, second, b)] }),
     ]);
   }
+
   await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
   demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
   await showDue(fleet, ["service overdue", "life ok", "service due", "life ok"]);
+
   const rollBack = sendUnchecked(owner, op("meter.submit", await reading(fleet, first, 100)));
   const text = `Mia turns the meter of ${first.serial} back to 100 hours`;
   await expectRefusal(demo, "METER_ROLLBACK", text, rollBack);

@@ -93,6 +93,7 @@ async function comparePrices({ actors, out }: Demo, version: Id<"vers">): Promis
   const client = await actors.as("cy");
   const [{ part }, market] = await Promise.all([shop.designGoods(client, version), shop.Market.load(client)]);
   const quotes = await market.quotes(part, { ...CHOICE, country: ADDRESS.country, currency: CURRENCY });
+
   const rows = await Promise.all(
     quotes.map(async ({ card, total }) => ({
       maker: await participantName(client, card.maker),
@@ -101,6 +102,7 @@ async function comparePrices({ actors, out }: Demo, version: Id<"vers">): Promis
     })),
   );
   out.list(["maker", "town", "delivered"], rows, "No maker has a price.");
+
   const price = quotes.find((it) => equalBytes(it.card.maker, actors.account("mia")));
   if (price === undefined) throw mismatchError("Mia has no rate card for black PLA");
   return price;
@@ -112,6 +114,7 @@ async function signUpCustomer({ actors, out }: Demo, keyName: string): Promise<T
   const server = await chooseRegistrarServer(client, "customer");
   const sent = await sendEmailCode(client, server, `${keyName}@example.com`);
   const confirmation = await confirmEmail(client, server, sent, await emailedCode(actors, sent.email));
+
   const account = await signUp(client, {
     name: ADDRESS.name,
     country: ADDRESS.country,
@@ -154,16 +157,19 @@ async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<readonl
   expectEqual("the address before acceptance", (await readAddress(mia, order)).status, "withheld");
   await acceptOrder(mia, { order });
   expectEqual("the address after acceptance", (await readAddress(mia, order)).status, "complete");
+
   const messages = await readConversation(mia, { kind: "order", id: order });
   expectEqual(
     "the messages",
     messages.flatMap(({ body }) => (body.kind === "text" ? [body.text] : [])),
     [QUESTION],
   );
+
   // Other demos leave Mia with several lots. The oldest is her regular stock.
   const record = await mia.require(orders, order);
   const [stock] = shop.isPurchase(record) ? await shop.lotsForPurchase(mia, record) : [];
   const { units } = await shop.markPurchaseMade(mia, { order, lot: stock?.id });
+
   const chips = await chipsNamed(actors, `shop-${bytesToHex(order)}`, units.length);
   await createSeals(await actors.as("sealer"), { chips });
   await attachSeals(mia, { order, chips });

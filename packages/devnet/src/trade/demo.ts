@@ -152,11 +152,13 @@ export async function runFactoryDemo(demo: Demo): Promise<void> {
     "Ada's wheel module has a hub, two brackets and two bought-in bearings. Agents run three makers.",
     "",
   );
+
   const [designs] = await Promise.all([
     publishDesigns(actors),
     fund(actors, [BUYER, ...MAKERS], STARTING_BALANCE),
     ...MAKERS.flatMap((it) => [equipMaker(actors, it), supplyBearings(actors, it)]),
   ]);
+
   const balances = await watchBalances(actors, Object.keys(EXPECTED));
   await checkParts(demo, await trade(demo, designs));
   await balances.check(out, EXPECTED);

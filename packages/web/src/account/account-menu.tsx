@@ -83,8 +83,12 @@ function Menu({ me, connection }: { readonly me: Me; readonly connection: Connec
     if (connection.key.kind === "device") return await signOutOfCompany();
 
     const stored = connection.key.kind === "stored" ? storedKey(connection.key.file.publicKey) : undefined;
-    if (stored === undefined) switchTo(undefined);
-    else await (await import("./sessions.ts")).signOut(connection, stored);
+    if (stored === undefined) {
+      switchTo(undefined);
+    } else {
+      const { signOut: signOutStoredKey } = await import("./sessions.ts");
+      await signOutStoredKey(connection, stored);
+    }
   };
 
   return (

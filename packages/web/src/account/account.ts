@@ -173,7 +173,8 @@ async function rolesAt(
   { client, id }: Connection,
   company: Id<"acct">,
 ): Promise<Workplace["roles"] | undefined> {
-  const member = await (await import("@touchmark/tasks/internal/identity")).staffMember(client, company, id);
+  const { staffMember } = await import("@touchmark/tasks/internal/identity");
+  const member = await staffMember(client, company, id);
   if (member?.accepted === true) return member.staff.roles;
   const grant = await client.get(auditorGrants, { company, auditor: id });
   return grant?.accepted === true && client.now() <= grant.until ? ["auditor"] : undefined;

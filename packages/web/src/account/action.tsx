@@ -155,7 +155,8 @@ class Task {
     const shown = this.isApproved ? { ...review, ops: [], planned: [] } : review;
     const ops = shown.summaries.length === 0 ? [...shown.planned, ...shown.ops] : [];
     // The task's own client could ask for a key, and would then wait for this review.
-    const described = await (await loadOperations()).describeOperations(client, ops, { notes: review.notes });
+    const { describeOperations } = await loadOperations();
+    const described = await describeOperations(client, ops, { notes: review.notes });
 
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>

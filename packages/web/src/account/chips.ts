@@ -72,11 +72,13 @@ function chipOfRecord(record: ChipRecord): SoftwareChip {
 
 /** Blank chips have signed least often, so they come first. */
 export async function storedChips(): Promise<readonly StoredChip[]> {
-  return (await (await equipmentStore()).getAll("chips")).sort((a, b) => a.record.counter - b.record.counter);
+  const db = await equipmentStore();
+  return (await db.getAll("chips")).sort((a, b) => a.record.counter - b.record.counter);
 }
 
 export async function storedChip(uid: Uint8Array): Promise<StoredChip | undefined> {
-  return await (await equipmentStore()).get("chips", bytesToHex(uid));
+  const db = await equipmentStore();
+  return await db.get("chips", bytesToHex(uid));
 }
 
 export async function chipsInReach(): Promise<readonly SealChip[]> {
@@ -156,5 +158,6 @@ export async function handOverChip(uid: Uint8Array): Promise<void> {
 export async function deleteChip(uid: Uint8Array): Promise<void> {
   const name = bytesToHex(uid);
   if (!(await dropIfMoved(name))) await saveChipBackup(name, undefined);
-  await (await equipmentStore()).delete("chips", name);
+  const db = await equipmentStore();
+  await db.delete("chips", name);
 }

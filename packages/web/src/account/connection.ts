@@ -106,7 +106,7 @@ function keptPartnerKeys(publicKey: string, chain: Chain): TaskClient["options"]
 }
 
 /** A client that can look up a key. Undefined if a channel's node does not let the key sign in. */
-async function readerOf(chain: Chain, tokens: TokenSource): Promise<TaskClient | undefined> {
+async function openReader(chain: Chain, tokens: TokenSource): Promise<TaskClient | undefined> {
   if (chain.channel === undefined) return anonymousClient(chain);
   if ((await tokens({ isRequired: true, rejected: undefined })) === undefined) return undefined;
   const reader = new TaskClient({ apis: [nodeApi(chain, tokens)], trusted: chain.trusted });
@@ -129,7 +129,7 @@ export async function connect(
 
   const publicKey = key.kind === "stored" ? publicKeyOfFile(key.file) : key.signer.publicKey;
   const tokens = tokensOf(chain, () => unlocked ?? readingSigner({ key, chain }));
-  const reader = await readerOf(chain, tokens);
+  const reader = await openReader(chain, tokens);
   if (reader === undefined) return undefined;
 
   const holder =

@@ -55,7 +55,8 @@ async function savedKey(publicKey: Uint8Array): Promise<AsyncSigner | undefined>
 /** The signer for a machine's public key, if this browser, the devnet or the mailbox holds the key. */
 export async function machineKeys(publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
   const key = bytesToHex(publicKey);
-  const stored = await (await equipmentStore()).get("machineKeys", key);
+  const db = await equipmentStore();
+  const stored = await db.get("machineKeys", key);
   if (stored !== undefined) return webCryptoSigner(stored);
   if (!isDevnet()) return await savedKey(publicKey);
   const { seed } = await callEquipment<{ readonly seed?: string }>("GET", "/machine-key", { key });

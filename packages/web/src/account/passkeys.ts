@@ -107,7 +107,8 @@ export async function createPasskey(
 
 /** It needs no server. */
 export async function unlockWithPasskey(wrapped: WrappedKey): Promise<SecretKey> {
-  return await unwrap(wrapped, (await askPasskey(randomBytes(), wrapped.credential)).prf);
+  const { prf } = await askPasskey(randomBytes(), wrapped.credential);
+  return await unwrap(wrapped, prf);
 }
 
 /** Lets the user choose any passkey of this site. `userId` starts with the id of its registrar. */

@@ -26,14 +26,20 @@ async function entriesIn(table: EntryTable, range: IDBKeyRange): Promise<RunEntr
 export function runStore(owner: string): RunStore {
   return {
     open: (name) => ({
-      get: async (key) => await (await database()).get("entries", [owner, name, key]),
-      entries: async () =>
-        await entriesIn((await database()).transaction("entries").store, startingWith(owner, name)),
+      async get(key) {
+        const db = await database();
+        return await db.get("entries", [owner, name, key]);
+      },
+      async entries() {
+        const db = await database();
+        return await entriesIn(db.transaction("entries").store, startingWith(owner, name));
+      },
       async replace(key, previous, entry, required = []) {
         const { store, done } = (await database()).transaction("entries", "readwrite", DURABLE);
         const stored = new Map(await entriesIn(store, startingWith(owner, name)));
         const isUnchanged = hasEntries((it) => stored.get(it), [[key, previous], ...required]);
-        await Promise.all([isUnchanged && store.put(entry, [owner, name, key]), done]);
+        const write = isUnchanged ? store.put(entry, [owner, name, key]) : undefined;
+        await Promise.all([write, done]);
         return isUnchanged;
       },
     }),
@@ -41,7 +47,8 @@ export function runStore(owner: string): RunStore {
       const { store, done } = (await database()).transaction("entries", "readwrite");
       const range = startingWith(owner, name);
       const isUnchanged = equalEntries(await entriesIn(store, range), expected);
-      await Promise.all([isUnchanged && store.delete(range), done]);
+      const deletion = isUnchanged ? store.delete(range) : undefined;
+      await Promise.all([deletion, done]);
     },
   };
 }

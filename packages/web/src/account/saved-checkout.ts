@@ -16,7 +16,8 @@ export const savedCheckout = signal<Checkout | undefined>(undefined);
 
 /** Reads what is stored now, which another tab may have changed. */
 export async function readCheckout(): Promise<Checkout | undefined> {
-  const stored = await (await database()).get("checkout", KEY);
+  const db = await database();
+  const stored = await db.get("checkout", KEY);
   savedCheckout.value = stored;
   return stored;
 }
@@ -54,7 +55,8 @@ export async function updateCheckout({ id }: Checkout, changes: Partial<Checkout
 }
 
 export async function readCheckoutFile(): Promise<File | undefined> {
-  return await (await database()).get("checkoutFile", KEY);
+  const db = await database();
+  return await db.get("checkoutFile", KEY);
 }
 
 export async function deleteCheckout(): Promise<void> {

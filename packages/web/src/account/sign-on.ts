@@ -42,10 +42,15 @@ function accountKeyOf({ key, person }: Device): AccountKey {
 export async function startSignOn(next: string): Promise<void> {
   const key = await newWebCryptoKey();
   const { url } = await callSignOn(webCryptoSigner(key), SIGN_ON_ROUTES.start, {});
-  await (await database()).put("signOnAttempt", { key, next }, "current");
+  const db = await database();
+  await db.put("signOnAttempt", { key, next }, "current");
   location.assign(url);
 }
 
+/**
+ * Completes the sign-in that this browser started, by proving possession of the attempt's key, and stores the
+ * device. The server decides whether the browser's previous key stays in use.
+ */
 export async function finishSignOn(
   query: string,
 ): Promise<{ readonly key: AccountKey; readonly next: string }> {
@@ -54,10 +59,12 @@ export async function finishSignOn(
   if (attempt === undefined) {
     throw new InputError("this sign-in was not started in this browser", "Sign in again.");
   }
+
   const { key, next } = attempt;
   const { chain } = anonymousClient(servedChain()).light;
   const signer = webCryptoSigner(key);
   const proof = await signer.sign(possessionDigest(chain, "device", key.publicKey, company()));
+
   return await navigator.locks.request(LOCK, async () => {
     const previous = (await db.get("device", "previous"))?.key;
     const request = { query, proof, previous: previous?.publicKey };

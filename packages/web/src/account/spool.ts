@@ -27,7 +27,8 @@ export function databaseSpool(owner: string): Spool {
   return {
     async read(name) {
       await removeAbandoned(owner);
-      const chunks = await (await database()).getAll("chunks", startingWith(owner, name));
+      const db = await database();
+      const chunks = await db.getAll("chunks", startingWith(owner, name));
       return chunks.length === 0 ? undefined : blobSource(new Blob(chunks.map((it) => it.blob)));
     },
     async append(name, bytes) {

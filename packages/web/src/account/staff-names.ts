@@ -29,7 +29,10 @@ async function readNames({ client, server, signer }: Reader, accounts: readonly 
     .people;
 }
 
-/** Undefined for any other account, and if the server does not answer this user. */
+/**
+ * Looks up the name of a staff member, in one request with other lookups. Returns undefined for any other
+ * account, and if the server does not answer this user.
+ */
 export async function staffName(reader: Reader, id: Id<"acct">): Promise<string | undefined> {
   if (batch === undefined || batch.accounts.length === STAFF_NAMES_MAX) {
     const accounts: Id<"acct">[] = [];

@@ -12,7 +12,8 @@ const otherTabs = new BroadcastChannel("touchmark.keys");
 export const storedKeys = signal<readonly StoredKey[]>([]);
 
 async function readKeys(): Promise<void> {
-  storedKeys.value = await (await database()).getAll("keys");
+  const db = await database();
+  storedKeys.value = await db.getAll("keys");
 }
 
 /** Reads the keys, and reads them again whenever another tab changes them. */
@@ -160,5 +161,7 @@ export async function unlockStoredKey(
   passphrase: string | undefined,
 ): Promise<SecretKey> {
   if (passphrase !== undefined && "secret" in file) return await unlockKey(file, passphrase);
-  return await (await import("./passkeys.ts")).unlockWithPasskey(must(passkey, "a passkey"));
+
+  const { unlockWithPasskey } = await import("./passkeys.ts");
+  return await unlockWithPasskey(must(passkey, "a passkey"));
 }

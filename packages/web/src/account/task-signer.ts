@@ -44,6 +44,10 @@ export interface StepChain extends Pick<TaskKeys, "session"> {
 
 type Choice = Pick<Review, "signedBy" | "passphrase"> & { readonly signer?: AsyncSigner };
 
+/**
+ * The user reviews the task's first transaction, any later one that has a new summary, and any step that needs
+ * the passphrase. Reviews run one at a time. Once the user has cancelled, every later step fails.
+ */
 export class TaskSigner {
   private readonly keys: TaskKeys;
   private readonly own: StepChain;
@@ -88,21 +92,25 @@ export class TaskSigner {
   private async reviewNow(step: StepToSign, chain: StepChain): Promise<AsyncSigner> {
     const { ops } = step;
     const { signer, signedBy, passphrase } = await this.choose(step, chain);
+
     const isTransaction = ops.length > 0 || step.isAuthorization === true;
     const isNew = isTransaction && (!this.isReviewed || this.summaries.length > 0);
     // The plan ends with its own step, which comes first if the document is already stored.
     if (ops.some((it) => it.kind === this.planned[0]?.kind)) this.planned = [];
+
     if (!this.isCancelled && (isNew || passphrase !== undefined)) {
       const summaries = isTransaction ? this.summaries.splice(0) : [];
       const { planned, notes } = this;
       this.isCancelled = !(await chain.ask({ summaries, ops, planned, notes, signedBy, passphrase }));
       this.isReviewed ||= isTransaction;
     }
+
     const key = signer ?? this.participantKey;
     if (this.isCancelled || key === undefined) throw new InputError("cancelled", "", "CANCELLED");
     return key;
   }
 
+  /** Prefers the step's own key, then the unlocked key, then a session. Otherwise it needs the passphrase. */
   private async choose(step: StepToSign, chain: StepChain): Promise<Choice> {
     const { ops, signer, refusal, isAuthorization } = step;
     if (signer !== undefined) return { signedBy: "machine", signer };
@@ -111,6 +119,7 @@ export class TaskSigner {
     if (refusal !== undefined) {
       return this.needsPassphrase(refusal === "SPENDING_LIMIT" ? "overLimit" : "outOfScope");
     }
+
     const [session, { sessionCovers }] = await Promise.all([
       chain.session(),
       import("@touchmark/tasks/internal/identity"),

@@ -19,6 +19,7 @@ export class Slot<Content> {
   }
 }
 
+/** A slot whose sections are components that all take the same props. */
 export class ComponentSlot<Props extends object> extends Slot<ComponentType<Props>> {
   /** A page awaits this while it reads its record, so that the sections appear with the rest. */
   async render(props: Props): Promise<ComponentChildren> {

@@ -120,7 +120,9 @@ function DailyChart({ figures, title, description, metrics, shares }: DailyProps
 }
 
 export function dailyChart(title: string, metric: Metric, description = "For each day"): Panel {
-  return (figures) => <DailyChart {...{ figures, title, description }} metrics={[metric]} />;
+  return (figures) => (
+    <DailyChart figures={figures} title={title} description={description} metrics={[metric]} />
+  );
 }
 
 export const yieldChart: Panel = (figures) => (

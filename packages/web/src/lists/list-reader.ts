@@ -22,12 +22,14 @@ async function searchSource<Kind extends IdKind, V>(
   const isByName = sort === "name" || sort === "name-desc";
   // Each name can need proofs, so the names are read only on demand, and one at a time.
   if (q === "" && !isByName) return rows;
+
   const words = q.toLowerCase().split(/\s+/);
   const found: (ListRow<Kind, V> & { readonly name: string })[] = [];
   for (const row of rows) {
     const name = await cached(client, `row ${bytesToHex(row.id)}`, () => source.nameOf(client, row));
     if (words.every((it) => name.toLowerCase().includes(it))) found.push({ ...row, name });
   }
+
   if (isByName) found.sort((a, b) => a.name.localeCompare(b.name));
   return sort === "name-desc" ? found.reverse() : found;
 }

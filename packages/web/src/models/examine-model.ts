@@ -55,12 +55,14 @@ async function examine(file: FileInput, options: ExamineOptions = {}): Promise<E
       model: { reason: `it has ${formatSize(source.size)}, and the limit is ${formatSize(MODEL_BYTES_MAX)}` },
     };
   }
+
   const blob = await new Response(source.stream(0)).blob();
   options.signal?.throwIfAborted();
   const response = await runWorker(
     { name, blob, wantsPicture: options.wantsPicture ?? false },
     options.signal,
   );
+
   if ("error" in response) throw new InputError(response.error, ADVICE, "MODEL_INVALID");
   examined.set(source, response.model);
   return response;

@@ -86,7 +86,10 @@ export function savedChannel(id: Id<"chan">): Chain | undefined {
   return savedChannels().find(({ channel }) => channel?.id !== undefined && equalBytes(channel.id, id));
 }
 
-/** Undefined if a channel's node served the app, because it has no address of a main-chain node. */
+/**
+ * The main chain, as reached through the node that served the app. Undefined if that is a channel's node,
+ * because the app then has no address of a main-chain node.
+ */
 export function mainChain(): Chain | undefined {
   return network().channel === undefined ? servedChain() : undefined;
 }

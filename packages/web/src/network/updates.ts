@@ -17,7 +17,10 @@ export function refreshPages(): void {
 
 const UNAUTHORIZED = 401;
 
-/** Undefined if the node does not answer. A channel's node answers a visitor, but shows it no block. */
+/**
+ * Reads the node's final height, or returns undefined if the node does not answer. A channel's node answers a
+ * visitor but shows it no block, which counts as height 0.
+ */
 async function readHeight(api: Api): Promise<number | undefined> {
   try {
     return (await api.status()).finalHeight;

@@ -4,7 +4,9 @@ import { chainCertificate, disclosureSubject, stateProof } from "@touchmark/stat
 import type { ComponentChildren } from "preact";
 import { countOf } from "../ui/text.ts";
 
-/** Undefined for any other shape. */
+/**
+ * Summarises a Merkle proof, another chain's certificate or a disclosure's subject. Undefined for other shapes.
+ */
 export function crossChainValue(shape: Shape, json: Readonly<Record<string, Json>>): ComponentChildren {
   const { kind, id, height, signers } = json;
   if (shape === stateProof.shape) return "Merkle proof";

@@ -12,8 +12,11 @@ import { Time } from "../ui/time.tsx";
 import { useCached } from "./cache.ts";
 import { ParticipantName } from "./links.tsx";
 
-/** If several tasks share the operation, the log cannot tell which one ran. */
-async function titleOf(operation: string): Promise<string> {
+/**
+ * Returns the summary of the only task that sends the operation, or else the operation's own title. If several
+ * tasks share the operation, the log cannot tell which one ran.
+ */
+async function loadActionTitle(operation: string): Promise<string> {
   const [task, other] = await tasksOfOperation(operation);
   if (task !== undefined && other === undefined) return task.summary;
 
@@ -23,7 +26,7 @@ async function titleOf(operation: string): Promise<string> {
 
 export function ActionTitle({ action }: { readonly action: StaffAction }) {
   const name = operationName(action.operation);
-  return <>{valueOfLoad(useCached(`title of ${name}`, () => titleOf(name)))}</>;
+  return <>{valueOfLoad(useCached(`title of ${name}`, () => loadActionTitle(name)))}</>;
 }
 
 export function Actors({ action: { by, approvedBy } }: { readonly action: StaffAction }) {

@@ -95,6 +95,7 @@ export function traitsOf(
   staffRoles?: readonly (StaffRole | "auditor")[],
 ): readonly Trait[] {
   if (me === undefined) return ["visitor"];
+
   const traits: Trait[] = ["participant", ...me.roles];
   if (me.isVerified) traits.push("verified");
   if (me.roles.length > 0) traits.push("business");

@@ -18,7 +18,8 @@ const TASKS_MAX = 5;
 
 /** Every page loads this dialog, so the search's own code loads only when it is used. */
 async function findRecords(client: TaskClient, text: string): Promise<readonly PickerOption[]> {
-  return await (await import("./search-results.ts")).findRecords(client, text);
+  const { findRecords: find } = await import("./search-results.ts");
+  return await find(client, text);
 }
 
 export function SearchDialog({

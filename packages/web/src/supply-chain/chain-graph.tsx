@@ -23,11 +23,13 @@ function textsOf({ first, members, records }: ChainBox, chain: SupplyChain) {
   const isGroup = members.length > 1;
   const title = isGroup ? `${formatCount(members.length)} ${KINDS[first.kind].plural}` : first.name;
   const products = [...new Set(members.map((it) => it.product))].filter((it) => it && it !== title);
+
   const isComplete = chain.gaps.length === 0;
   // A trace reaches only the lots of an input that were used, and not the rest of its batch.
   const stock = isComplete && downstreamOf(chain, chain.roots).includes(first) ? stockText(records) : "";
   const hasNone =
     isComplete && first.kind === "customer" && !chain.deliveries.some((it) => members.includes(it.customer));
+
   // A subcontractor that has sent everything back is no customer.
   const kind = hasNone ? "Partner" : humanize(first.kind);
   const about = [!isGroup && kind, ...products].filter(Boolean).join(" · ");

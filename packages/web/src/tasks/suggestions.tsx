@@ -16,12 +16,14 @@ async function suggestedLink(suggestion: Suggestion) {
   if (name === "shipment.show" && record !== undefined && entityOfId(record) === undefined) {
     return { href: `/despatch?${new URLSearchParams({ reference: record })}`, text: "Open the shipment" };
   }
+
   const task = await findTask(name);
   if (task === undefined) {
     return record !== undefined && name.endsWith(".show")
       ? { href: recordHref(record), text: "See the details" }
       : undefined;
   }
+
   const query = new URLSearchParams(suggestedEntries(task, suggestion));
   const page = findDeclared((it) => it.taskPages, name) ?? `/tasks/${name}`;
   return { href: `${page}?${query}`, text: task.title };

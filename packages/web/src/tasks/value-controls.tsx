@@ -134,7 +134,10 @@ export function Rows({
           <div class="columns">
             {columns.map(({ label, editor, example = "", isOptional }, at) => (
               <ValueControl
-                {...{ label, editor, example, currency: props.currency }}
+                label={label}
+                editor={editor}
+                example={example}
+                currency={props.currency}
                 goods={columns[0]?.editor.kind === "record" ? row[0] : undefined}
                 required={!isOptional && (row.some(Boolean) || (props.required === true && index === 0))}
                 value={row[at] ?? ""}

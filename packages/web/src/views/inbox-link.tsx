@@ -3,7 +3,7 @@ import { Bell } from "lucide-preact";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useInbox } from "./use-inbox.ts";
 
-/** Undefined if nothing waits. */
+/** The number of waiting items, with a plus sign if there may be more. Undefined if nothing waits. */
 function countOf({ items, isComplete }: Inbox): string | undefined {
   if (!isComplete) return `${items.length}+`;
   return items.length === 0 ? undefined : `${items.length}`;

@@ -7,7 +7,7 @@ import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { useIsPermitted } from "../tasks/permission.ts";
 
-/** Undefined if the task has the default form. */
+/** The path of the page that a domain declares for the task. Undefined if the task has the default form. */
 export function ownPageOf(task: string): string | undefined {
   return findDeclared((it) => it.taskPages, task);
 }

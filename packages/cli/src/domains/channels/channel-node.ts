@@ -39,6 +39,10 @@ const LOOPBACK = "127.0.0.1";
 const DEFAULT_BASES = { first: 20_000, step: 10, count: 1_000 } as const;
 const PORT_ATTEMPTS_MAX = 100;
 
+/**
+ * Sets up a member's node in two steps: `describe` chooses the address and creates the keys, and `prepare`
+ * creates the home. Both can be repeated. After `prepare`, the validator key exists only in the home.
+ */
 export class ChannelNode {
   readonly home: string;
   private readonly session: Session;
@@ -84,18 +88,21 @@ export class ChannelNode {
     const address = await this.address({});
     const { publicKey } = await this.signer();
     const others = peers.filter((it) => Buffer.compare(it.key, publicKey) !== 0);
+
     const genesisFile = join(this.directory, "genesis.json");
     const secretFile = join(this.directory, "ledger.secret");
-    if (this.isPrepared) this.addPeers(others);
-    else {
+    if (this.isPrepared) {
+      this.addPeers(others);
+    } else {
       writeJson(genesisFile, genesis.json);
       writeDurably(secretFile, ledgerSecretToText(secret));
       this.init(["--genesis", genesisFile, "--ledger-secret", secretFile], address, others);
     }
+
     // S-3: a second copy of the validator key could start a second node that signs conflicting messages.
     const firstKeyFile = join(this.directory, KEY_FILE);
-    for (const it of [genesisFile, secretFile, firstKeyFile, encryptionKeyPathOf(firstKeyFile)]) {
-      rmSync(it, { force: true });
+    for (const file of [genesisFile, secretFile, firstKeyFile, encryptionKeyPathOf(firstKeyFile)]) {
+      rmSync(file, { force: true });
     }
     return `http://${LOOPBACK}:${address.portBase + PORTS.api}`;
   }
@@ -131,10 +138,12 @@ export class ChannelNode {
     const saved = existsSync(path) ? objectOf(await readJson(this.session.io, path)) : {};
     const host = flags.host ?? (typeof saved["host"] === "string" ? saved["host"] : LOOPBACK);
     checkHost(host);
+
     const given =
       flags.portBase ?? (typeof saved["portBase"] === "number" ? `${saved["portBase"]}` : undefined);
     const portBase = given === undefined ? await freePortBase() : parsePortBase(given);
     if (host === saved["host"] && portBase === saved["portBase"]) return { host, portBase };
+
     if (this.isPrepared && existsSync(path)) {
       throw usageError(
         `the node in ${this.home} already has another address`,

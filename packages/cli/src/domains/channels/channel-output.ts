@@ -144,6 +144,7 @@ export function nextStep(view: ChannelView): readonly string[] {
   const { summary, name, now } = view;
   const { status, closesAt, closure } = summary.record;
   const command = (verb: string, flags = "") => `\`touchmark channel ${verb} ${name}${flags}\``;
+
   if (status === "PROPOSED") {
     return [`The channel opens when every founder has run ${command("join", " --invitation FILE")}.`];
   }
@@ -154,6 +155,7 @@ export function nextStep(view: ChannelView): readonly string[] {
     ];
   }
   if (closure === undefined) return openSteps(view, command);
+
   const ruleBy = timeToText(closure.ruleBy);
   return [
     `The pool is paid out when every member agrees to the same division with ${command("settle")}.`,
@@ -178,6 +180,7 @@ function relayStep(
 ): string | undefined {
   const { record, main, channel, anchorExpiry } = summary;
   const lateAfter = LATE_INTERVALS * anchorInterval(record.anchorTimeout) + IDLE_BLOCK_TIME;
+
   if (now > anchorExpiry) {
     return `The anchor timeout has passed. Run ${command("relay")} to keep the channel open, or ${command("close", " --request")} to close it.`;
   }

@@ -129,7 +129,10 @@ async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Pr
   });
 }
 
-/** Every step is skipped if it has been done, so the command can be repeated after a crash. */
+/**
+ * Registers or joins the channel on the main chain, prepares the member's node and saves the channel. Every step
+ * is skipped if it has been done, so the command can be repeated after a crash.
+ */
 async function joinAsMember(
   { client, session }: Invocation,
   invitation: ChannelInvitation,
@@ -139,10 +142,12 @@ async function joinAsMember(
   const { name } = genesis.body;
   const node = new ChannelNode(session, name);
   const { secret, peers } = await openInvitation(invitation, await node.encryptionKeys());
+
   const given = { genesis, validator: await node.signer() };
   const { report, result: record } = await (registers
     ? performTask(client, createChannel, {}, given)
     : performTask(client, joinChannel, {}, given));
+
   client.stopDryRunBefore("prepare the channel's node");
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
   if (savedGenesis(session, name) === undefined) {
@@ -232,7 +237,7 @@ function parseParameters(pairs: readonly string[]): Readonly<Record<string, stri
   return Object.fromEntries(entries);
 }
 
-async function planOf(cli: Invocation, name: string, flags: CreateFlags): Promise<ChannelPlan> {
+async function assemblePlan(cli: Invocation, name: string, flags: CreateFlags): Promise<ChannelPlan> {
   const others: ChannelRequest[] = [];
   for (const file of flags.member ?? []) {
     others.push(await readChannelRequest(cli.client, name, file, await readText(cli.session.io, file)));
@@ -248,7 +253,10 @@ async function planOf(cli: Invocation, name: string, flags: CreateFlags): Promis
   };
 }
 
-/** The invitation is stored before it is registered, so that a repeated command continues with it. */
+/**
+ * Returns the stored invitation for this plan, or creates one. It is stored before it is registered, so that a
+ * repeated command continues with it.
+ */
 async function invitationFor({ client, session }: Invocation, plan: ChannelPlan): Promise<Json> {
   const path = join(session.channels.directoryOf(plan.name), "creation.json");
   const fingerprint = storageName(plan);
@@ -256,9 +264,11 @@ async function invitationFor({ client, session }: Invocation, plan: ChannelPlan)
   if (stored["fingerprint"] === fingerprint && stored["invitation"] !== undefined) {
     return stored["invitation"];
   }
+
   if (new ChannelNode(session, plan.name).isPrepared || savedGenesis(session, plan.name) !== undefined) {
     throw nameTaken(session, plan.name);
   }
+
   const invitation = await planChannel(client, plan);
   // An invalid genesis is reported here, and not stored.
   parseInvitation(invitation);
@@ -269,7 +279,8 @@ async function invitationFor({ client, session }: Invocation, plan: ChannelPlan)
 async function create(cli: Invocation, name: string, flags: CreateFlags): Promise<void> {
   const modules = readNewModules(flags.module ?? []);
   const entries = modules.map(({ code: _, ...entry }) => entry);
-  const json = await invitationFor(cli, { ...(await planOf(cli, name, flags)), modules: entries });
+  const plan = await assemblePlan(cli, name, flags);
+  const json = await invitationFor(cli, { ...plan, modules: entries });
   const { message, fields } = await joinAsMember(cli, parseInvitation(json), true);
   await saveChannelModules(cli.session, name, modules);
   const file = flags.out ?? `${name}-invitation.json`;

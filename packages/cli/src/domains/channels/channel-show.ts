@@ -58,15 +58,17 @@ async function show(cli: Invocation, text: string, flags: ReadFlags): Promise<vo
   const { session } = cli;
   const { id, saved } = await findChannel(cli, text);
   const main = readerOf(cli);
+
   // A channel's nodes answer only to members who sign in.
   const [summary, outage] =
     saved === undefined || !cli.hasKey
       ? [await readChannelSummary({ main }, id), undefined]
       : await withInvocation(session.on(saved), flags, ({ client }) =>
-          Promise.all([readChannelSummary({ main, channel: client }, id), outageOf(client)]),
+          Promise.all([readChannelSummary({ main, channel: client }, id), detectOutage(client)]),
         );
   const founders = saved === undefined ? [] : await absentFounders(cli, saved, summary.record);
   const view = { summary, absent: founders, outage, name: text, now: main.now() };
+
   if (session.isJson) return cli.out.record(channelJson(view));
   cli.out.record(channelRows(view));
   cli.out.note("", ...nextStep(view));
@@ -74,8 +76,11 @@ async function show(cli: Invocation, text: string, flags: ReadFlags): Promise<vo
   cli.out.verification(true);
 }
 
-/** Only selects the advice, so the node's word about its peers is enough. */
-async function outageOf({ api, light }: TaskClient): Promise<ChannelOutage | undefined> {
+/**
+ * Finds out whether the channel is stalled or its node is unreachable. The result only selects the advice, so
+ * the node's word about its peers is enough.
+ */
+async function detectOutage({ api, light }: TaskClient): Promise<ChannelOutage | undefined> {
   try {
     const { isValidator, validators, peers } = await api.status();
     if (isValidator && peers + 1 < quorumOf(validators)) return "stalled";

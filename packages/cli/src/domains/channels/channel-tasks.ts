@@ -80,7 +80,8 @@ async function perform(
   if (session.channel !== undefined && apiKeyFile !== undefined) {
     await main.on(session.withApiKeyFile(apiKeyFile));
   }
-  await main.report((await performTask(main.client, task, entries, given).catch(explain)).report);
+  const performed = await performTask(main.client, task, entries, given).catch(explain);
+  await main.report(performed.report);
 }
 
 async function add(main: Invocation, entries: Entries, { out }: { readonly out?: string }): Promise<void> {
@@ -108,7 +109,9 @@ async function saveProof(main: Invocation, entries: Entries, file: string): Prom
     title: await input.valueOf(disclose.input.title),
   };
   main.client.stopDryRunBefore(`write ${file}`);
-  saveOutput(file, `${JSON.stringify(await exportDisclosure(await clientsOf(main.client, id), request))}\n`);
+  const clients = await clientsOf(main.client, id);
+  const exported = await exportDisclosure(clients, request);
+  saveOutput(file, `${JSON.stringify(exported)}\n`);
   main.done({
     message: `Saved the proof of the ${request.subject.kind}. Nothing was published.`,
     fields: { file },

@@ -38,6 +38,7 @@ export function openDisclosure(session: Session, text: string): Promise<Verified
       const { id } = await resolve(client, disclosures, text);
       return await readDisclosure(main, id);
     }
+
     const json = await readJson(session.io, text);
     if (!isDisclosureProof(json)) {
       throw usageError(
@@ -45,8 +46,10 @@ export function openDisclosure(session: Session, text: string): Promise<Verified
         "Use a file from `touchmark channel disclose --out`, or an id that starts with dscl1.",
       );
     }
+
     await refreshTrust(options.trusted, NATIVE_CRYPTO);
-    return await withCurrentStatus(main, await verifyDisclosureProof(options.trusted, json, NATIVE_CRYPTO));
+    const verified = await verifyDisclosureProof(options.trusted, json, NATIVE_CRYPTO);
+    return await withCurrentStatus(main, verified);
   });
 }
 

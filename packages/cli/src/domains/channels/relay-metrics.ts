@@ -24,6 +24,7 @@ function ageOf(time: bigint | undefined): number {
   return time === undefined ? 0 : Math.max(0, Math.round(Date.now() / 1_000 - secondsOf(time)));
 }
 
+/** Keeps the results of the relayer's rounds, and serves them at /metrics. Ages are computed at each scrape. */
 export class RelayMetrics {
   private readonly channel: string;
   /** The last proven state of each chain, so that ages keep growing while a chain is down. */

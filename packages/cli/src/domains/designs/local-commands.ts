@@ -21,10 +21,12 @@ interface PublishFlags {
 }
 
 /** The tolerances of the QIF file, followed by those that the user listed. */
-async function qifTolerancesOf(cli: Invocation, entries: Entries, { qif, qifUnits }: PublishFlags) {
+async function readQifTolerances(cli: Invocation, entries: Entries, { qif, qifUnits }: PublishFlags) {
   if (qif === undefined) return undefined;
   const { qifTolerances, readQif } = await import("@touchmark/standards/qif");
-  const { tolerances, warnings } = qifTolerances(await readQif(await fileInput(qif), qifUnits?.split(",")));
+  const qifFile = await fileInput(qif);
+  const parsed = await readQif(qifFile, qifUnits?.split(","));
+  const { tolerances, warnings } = qifTolerances(parsed);
   for (const warning of warnings) cli.warn(warning);
   const listed = [entries["tolerances"]].flat().filter((it) => typeof it === "string");
   return [...tolerances, ...listed.flatMap(parseTolerances)];
@@ -34,7 +36,7 @@ async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: 
   const { client } = cli;
   const { report } = await performTask(client, task, entries, {
     description: flags.description,
-    tolerances: await qifTolerancesOf(cli, entries, flags),
+    tolerances: await readQifTolerances(cli, entries, flags),
   });
   const page = await readDesignPage(client, parseId("vers", `${report.fields["version"]}`));
   const geometry = page.metadata?.geometry;

@@ -99,6 +99,7 @@ const requestRecoveryCommand = command("participant request-recovery <participan
 }).onRead(async (cli, name: string, flags: NewKeyFlags & { readonly key: string }) => {
   const participant = await cli.participant(name);
   const signer = await openOrCreateKey(cli, flags.key, flags);
+
   const isCustomer = isAdmitted(await cli.client.require(participants, participant));
   const recoveryCode = isCustomer ? await cli.session.io.promptHidden("Recovery code, if any: ") : undefined;
   const text = recoveryTransferText(participant, signer.publicKey);
@@ -107,6 +108,7 @@ const requestRecoveryCommand = command("participant request-recovery <participan
       `If you have allowed recovery by bank, repeat your first transfer, with any amount and this text: ${text}`,
     );
   }
+
   printKeyRequest(
     cli,
     await requestRecovery(cli.client, { participant, signer, recoveryCode }),

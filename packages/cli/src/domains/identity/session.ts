@@ -24,6 +24,7 @@ const createSessionCommand = taskCommand(createSession, {
     const { signer: _, ...fields } = createSession.input;
     await new TaskInput(client, fields, { given: {}, entries }).all();
     await client.me();
+
     const signer = await openOrCreateKey(cli, key, flags);
     const { report } = await performTask(client, createSession, entries, { signer });
     await cli.report(

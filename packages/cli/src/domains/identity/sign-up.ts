@@ -54,7 +54,11 @@ function profileOf({ name, country, role = [], legalId }: SignUpFlags): SignUpPr
   };
 }
 
-async function sentCodeOf(cli: Invocation, server: RegistrarServer, flags: SignUpFlags): Promise<SentCode> {
+async function sendOrResumeCode(
+  cli: Invocation,
+  server: RegistrarServer,
+  flags: SignUpFlags,
+): Promise<SentCode> {
   if (flags.ticket === undefined && flags.code === undefined) {
     return await sendEmailCode(cli.client, server, flags.email);
   }
@@ -95,7 +99,7 @@ const signUpCommand = command("participant sign-up", {
   const registrar = flags.registrar === undefined ? undefined : await cli.participant(flags.registrar);
   const server = await chooseRegistrarServer(client, profile.business ? "business" : "customer", registrar);
 
-  const sent = await sentCodeOf(cli, server, flags);
+  const sent = await sendOrResumeCode(cli, server, flags);
   const sender = await participantName(client, server.participant);
   const code = flags.code ?? (await cli.session.io.promptHidden(`Code sent to ${sent.email} by ${sender}: `));
   if (code === undefined) {

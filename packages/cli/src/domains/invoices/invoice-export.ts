@@ -59,6 +59,7 @@ export function exportCommand(
     const charge = await read(cli, name);
     const xml = ublInvoice(charge, parties, flags.number);
     if (flags.out === undefined) return isJson ? cli.out.record({ id: charge.id, xml }) : io.out(xml);
+
     saveOutput(flags.out, xml);
     const money = (amount: number) => cli.amount(amount, charge.currency.code);
     cli.done({

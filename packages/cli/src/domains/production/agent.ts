@@ -119,12 +119,14 @@ export const addAgentCommands = command("production agent [policy]", {
 }).onRead(async (cli, path: string | undefined, flags: AgentFlags) => {
   const { client, session } = cli;
   ignoreHangUp(session);
+
   const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
   const policy =
     path === undefined ? undefined : await readPolicy(client, path, await readText(session.io, path));
   const machineKeys = policy && (await unlockMachines(cli, policy));
   if (flags.check && policy === undefined) throw usageError("there is no policy to check", "Name its file.");
   if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
+
   const key = await client.signer();
   const store = Journal.unattendedStore(session.journalHome);
   const options = { policy, machineKeys, store, onEvent: (it: AgentEvent) => print(cli, it) };

@@ -33,7 +33,7 @@ function loadPackage() {
   return import("@touchmark/gateway");
 }
 
-async function bufferOf(session: Session, { config }: GatewayFlags) {
+async function readBufferSettings(session: Session, { config }: GatewayFlags) {
   return (await loadPackage()).readBufferConfig(config, await readText(session.io, config));
 }
 
@@ -131,7 +131,7 @@ function reportDone(
 
 async function showStatus(session: Session, flags: GatewayFlags): Promise<void> {
   const { out, isJson } = session;
-  const buffer = await bufferOf(session, flags);
+  const buffer = await readBufferSettings(session, flags);
   const { readBufferStatus } = await loadPackage();
   const { bytes, next, problems, refused, malformed, ...counts } = readBufferStatus(buffer);
   const entries = malformed.map((it) => ({ ...it, time: timeToText(it.time), data: Buffer.from(it.data) }));
@@ -182,7 +182,7 @@ function parseEvents(texts: readonly string[]): readonly number[] {
 async function retry(session: Session, flags: GatewayFlags, events: readonly string[]): Promise<void> {
   const { job: name } = flags;
   const ids = parseEvents(events);
-  const buffer = await bufferOf(session, flags);
+  const buffer = await readBufferSettings(session, flags);
   const job =
     name === undefined
       ? undefined
@@ -199,7 +199,7 @@ async function discard(session: Session, flags: GatewayFlags, events: readonly s
       "See `touchmark production gateway status`.",
     );
   }
-  const buffer = await bufferOf(session, flags);
+  const buffer = await readBufferSettings(session, flags);
   const discarded = (await loadPackage()).discardEvents(
     buffer,
     flags.refused ? "refused" : parseEvents(events),

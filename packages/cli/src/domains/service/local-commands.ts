@@ -32,7 +32,8 @@ const signCommand = command("service meter sign <unit-id> <values...>", {
   if (at === undefined) throw usageError(`invalid --at ${flags.at}`, `Expected a ${TIME_FORMAT}.`);
   const reading = { unit: parseId("unit", unit), at, values: values.map(parseMeterValue) };
   const device = nativeSignerOf(await session.keys.read(flags.device));
-  const signed = await signReading(flags.chain ?? (await session.chainId()), device, reading);
+  const chainId = flags.chain ?? (await session.chainId());
+  const signed = await signReading(chainId, device, reading);
   session.io.out(`${JSON.stringify(toJson(signedReadingSchema, signed))}\n`);
 });
 

@@ -75,6 +75,7 @@ function headline(authenticity: Authenticity): string {
   if (isOnlyUnpaid(authenticity)) return "NOT PAID: the designer has not been paid for this unit";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
+
   if (furtherSeal !== undefined) {
     return `RECORDS VERIFIED, item not checked. ${describeFurtherSeal(furtherSeal)}`;
   }

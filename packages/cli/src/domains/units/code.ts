@@ -19,11 +19,13 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
   const { result: check, report } = await performTask(cli.client, checkCode, entries);
   const { unit, result, firstUsedAt, warnings } = check;
   const isGenuine = result === "first use" && warnings.length === 0;
+
   if (cli.session.isJson) {
     cli.out.record({ result, isGenuine, firstUsedAt, warnings, unit: idToText("unit", unit) });
   }
   cli.out.note(report.message, ...warnings.map((it) => `  ${it.subject}: ${it.message}`));
   if (isGenuine) return;
+
   const advice = {
     "first use": "Run `touchmark unit verify` for the details.",
     "already used": "Unless you checked it then, the label may be a copy. Contact the maker.",

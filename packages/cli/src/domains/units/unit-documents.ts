@@ -97,6 +97,7 @@ const passportPageCommand = command("unit passport-page", {
   await light.readHead().catch((error: unknown) => {
     if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
   });
+
   const { trusted } = light;
   if (trusted.witnesses === undefined && trusted.expiry !== undefined) {
     const until = timeToText(Nanos.of(trusted.expiry.confirmedAt + trusted.expiry.period));
@@ -104,10 +105,12 @@ const passportPageCommand = command("unit passport-page", {
       `After ${until}, this page verifies nothing for a new visitor. To avoid that, save the network with --witness, and write the page again.`,
     );
   }
+
   const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [cli.client.api.url];
   if (nodes.length > STATIC_NODES_MAX) {
     throw usageError(`got ${nodes.length} nodes`, `Pass --read-from at most ${STATIC_NODES_MAX} times.`);
   }
+
   saveOutput(file, staticPassportHtml({ trusted, nodes }));
   cli.done({
     message: "Saved the static passport. Add # and the id of a unit, seal or disclosure to its address.",

@@ -142,7 +142,8 @@ export const addDidDocumentCommands = command("integrations did-document <did>",
 }).onSession(async (session, text: string, flags: { readonly out: string; readonly as?: string }) => {
   const did = await checkDid(text);
   const { didDocument, didDocumentUrl } = await loadStandards();
-  const document = await didDocument(did, Buffer.from(await session.publicKey(flags.as), "hex"));
+  const publicKey = Buffer.from(await session.publicKey(flags.as), "hex");
+  const document = await didDocument(did, publicKey);
   saveOutput(flags.out, `${JSON.stringify(document, undefined, 2)}\n`);
   session.out.note("Saved the DID document. Publish it at this URL.");
   session.out.record({ file: flags.out, url: didDocumentUrl(did) });
@@ -177,11 +178,13 @@ async function printCredential({ out, isJson }: Session, contents: CredentialCon
   const warnings = warningCodes(contents.passport);
   const warning = warningText(warnings);
   const id = idToText("unit", product.id);
+
   out.note("The signature and the ledger proof are valid, and the claims agree with the proof.");
   if (contents.role !== "maker") out.note("The issuer is NOT the unit's maker.");
   // A unit that failed inspection can still be genuine.
   if (warning !== undefined) out.note(warning);
   out.note("", ...authenticityLines(authenticity));
+
   out.record({
     ...(isJson && { authenticity: authenticityJson(authenticity) }),
     serial: product.unit.serial,

@@ -24,7 +24,8 @@ interface Row {
 
 async function readChannels(main: Chain, own: Connection | undefined) {
   const me = (await connectionOn(main, own))?.id;
-  const { rows, isComplete } = await readListing((await readerOn(main, own)).api, channels, {});
+  const reader = await readerOn(main, own);
+  const { rows, isComplete } = await readListing(reader.api, channels, {});
   const isMine = ({ id, record }: Row) =>
     savedChannel(id) !== undefined ||
     [...record.accounts, ...memberAccounts(record)].some((it) => me !== undefined && equalBytes(it, me));

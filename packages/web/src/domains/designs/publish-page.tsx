@@ -87,7 +87,8 @@ async function readParent(client: TaskClient, text: string): Promise<Parent> {
   );
 }
 
-function titleOf(fileName: string): string {
+/** A default title: the file's name without its extension, with spaces for dashes and underscores. */
+function titleFromFileName(fileName: string): string {
   return capitalize(
     fileName
       .replace(/\.[^.]*$/, "")
@@ -125,8 +126,8 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
 
   const choose = (file: File): void => {
     const title = [fields.entries["title"]].flat().join("");
-    const isDefaultTitle = title === titleOf(files.file?.name ?? "") || title === "";
-    if (isDefaultTitle) fields.set("title", titleOf(file.name));
+    const isDefaultTitle = title === titleFromFileName(files.file?.name ?? "") || title === "";
+    if (isDefaultTitle) fields.set("title", titleFromFileName(file.name));
     files.choose(file);
   };
 

@@ -28,7 +28,7 @@ const NEXT_STEP = actionsColumn(({ id, record }: LoggedRequest) =>
   ),
 );
 
-async function fingerprintOf({ api }: TaskClient, file: Id<"file">): Promise<string> {
+async function readFingerprint({ api }: TaskClient, file: Id<"file">): Promise<string> {
   const { items } = await api.list(fileRequests, { of: idToText("file", file), limit: PAGE_MAX });
   return items.map((it) => it.record.statusAt).join();
 }
@@ -52,7 +52,7 @@ function Entries({ file, empty }: { readonly file: Id<"file">; readonly empty: C
 /** Each entry is proven, and the page says that a node could still omit one. */
 export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readonly isOwner: boolean }) {
   // Each entry needs a proof, so the log is read again only when the node's list changes.
-  const listed = useLiveRead((client) => fingerprintOf(client, file));
+  const listed = useLiveRead((client) => readFingerprint(client, file));
   const isPartial = !isOwner && currentChain().access === "members";
   const empty = (
     <Empty

@@ -19,6 +19,7 @@ export function ArbiterDraw({ of }: { readonly of: ArbitrationCase }) {
   };
   const draw = valueOfLoad(useLiveRead(read));
   if (draw === undefined) return null;
+
   const kind = CASE_ID_KINDS[of.kind];
   const isRespondent = isMe(me, draw.respondent);
   return (

@@ -15,7 +15,8 @@ type Row = Found<"prop", Proposal>;
 
 /** The title comes from the proven record, so a node cannot disguise a proposal. */
 async function provenTitle(client: TaskClient, { id }: Pick<Row, "id">): Promise<string> {
-  return await proposalTitle(client, (await client.require(proposals, id)).action);
+  const proposal = await client.require(proposals, id);
+  return await proposalTitle(client, proposal.action);
 }
 
 function ProposalLink({ id }: Pick<Row, "id">) {

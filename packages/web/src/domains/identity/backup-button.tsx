@@ -18,7 +18,8 @@ export function BackupButton({ stored }: { readonly stored: StoredKey }) {
   };
   const create = async (): Promise<void> => {
     const checked = checkedPassphrase(passphrase);
-    const file = await encryptKeyFile(await unlockStoredKey(stored, undefined), checked);
+    const secret = await unlockStoredKey(stored, undefined);
+    const file = await encryptKeyFile(secret, checked);
     await updateKey(stored, { file });
     await downloadBackup({ ...stored, file });
     close();

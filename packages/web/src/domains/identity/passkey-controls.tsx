@@ -58,11 +58,13 @@ async function fetchKey(client: TaskClient) {
   const unavailable = () =>
     new InputError("your registrar's server is not answering", "Try again later, or restore a backup.");
   if (answers.length === 0) throw unavailable();
+
   const { assertion, userId, unwrap } = await choosePasskey(
     concatBytes(...answers.map((it) => it.challenge)),
   );
   const server = answers.find((it) => equalBytes(it.participant, userId.subarray(0, it.participant.length)));
   if (server === undefined) throw unavailable();
+
   const { wrapped, name } = await callRegistrar(client, server, OPEN_ROUTES.releaseKey, assertion);
   return { wrapped, name, secret: await unwrap(wrapped), registrar: server.participant };
 }
@@ -99,7 +101,7 @@ interface AddPasskeyProps {
   readonly connection: Connection;
 }
 
-async function passkeyServerOf({ client, record: { registrar } }: Connection): Promise<RegistrarServer> {
+async function choosePasskeyServer({ client, record: { registrar } }: Connection): Promise<RegistrarServer> {
   const servers = (await listRegistrarServers(client)).filter(acceptsPasskeys);
   const server =
     servers.find((it) => registrar !== undefined && equalBytes(it.participant, registrar)) ?? servers[0];
@@ -113,7 +115,7 @@ async function passkeyServerOf({ client, record: { registrar } }: Connection): P
 function AddPasskeyForm({ stored, connection, onClose }: AddPasskeyProps & { readonly onClose: () => void }) {
   const { fields, passphrase } = useUnlockFields(unlockMethodsOf(stored));
   const add = async (): Promise<void> => {
-    const server = await passkeyServerOf(connection);
+    const server = await choosePasskeyServer(connection);
     const secret = await unlockStoredKey(stored, passphrase);
     const passkey = await createPasskey(secret, { registrar: server.participant, label: stored.name });
     await callRegistrarAs(

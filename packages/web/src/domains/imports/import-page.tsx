@@ -56,7 +56,8 @@ function Options({ importer, options, change }: OptionsProps) {
           {LISTS.map(([name, label, hint]) => (
             <Entry
               key={name}
-              {...{ label, hint }}
+              label={label}
+              hint={hint}
               value={options[name]?.join("; ") ?? ""}
               onChange={(text) => change({ [name]: text.split(/\s*;\s*/).filter(Boolean) })}
             />
@@ -125,7 +126,12 @@ function Mapping({ file, importer, onKind }: MappingProps) {
 
   if (preview) {
     return (
-      <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />
+      <Review
+        importer={importer}
+        preview={preview}
+        onPreview={startPreview}
+        onBack={() => setPreview(undefined)}
+      />
     );
   }
 
@@ -134,7 +140,7 @@ function Mapping({ file, importer, onKind }: MappingProps) {
     <>
       <Card>
         <Select label="The file contains" value={importer.layout.kind} options={kinds} onChange={onKind} />
-        <Options {...{ importer, options, change }} />
+        <Options importer={importer} options={options} change={change} />
       </Card>
       <QuestionsCard answers={questions} onAnswer={onAnswer} />
       {proposal ? (
@@ -169,7 +175,7 @@ function ChosenFile({
   );
   return (
     <Loaded load={load}>
-      {(importer) => <Mapping key={importer.layout.kind} {...{ file, importer }} onKind={setKind} />}
+      {(importer) => <Mapping key={importer.layout.kind} file={file} importer={importer} onKind={setKind} />}
     </Loaded>
   );
 }

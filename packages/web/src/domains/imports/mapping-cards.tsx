@@ -131,11 +131,14 @@ export function ColumnsCard({
     }));
     const hint =
       values.length > SAMPLE_CHARACTERS_MAX ? `${values.slice(0, SAMPLE_CHARACTERS_MAX)}…` : values;
+
     return (
       <Select
         key={field}
         label={fieldLabel(field)}
-        {...{ value, options, hint }}
+        value={value}
+        options={options}
+        hint={hint}
         onChange={(it) => onChange(field, it)}
       />
     );

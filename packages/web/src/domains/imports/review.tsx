@@ -35,7 +35,7 @@ export function usePreview({ task }: Importer, onDone: (preview: Preview) => voi
     });
 }
 
-function titleOf({ imported, counts, refusedCsv }: ImportResult): string {
+function previewHeading({ imported, counts, refusedCsv }: ImportResult): string {
   if (imported + counts.length === 0) return "Nothing to import";
   return refusedCsv ? "Some rows cannot be imported" : "Ready to import";
 }
@@ -121,7 +121,7 @@ export function Review({
   }
 
   if (result.questions.length > 0) {
-    return <LedgerQuestions key={result} preview={{ input, result }} {...{ onPreview, onBack }} />;
+    return <LedgerQuestions key={result} preview={{ input, result }} onPreview={onPreview} onBack={onBack} />;
   }
 
   const actions = (
@@ -143,7 +143,7 @@ export function Review({
   );
   return (
     <>
-      <Card title={titleOf(result)} description={summaryOf(result)} actions={actions}>
+      <Card title={previewHeading(result)} description={summaryOf(result)} actions={actions}>
         <p>The file was read as: {KINDS[layout.kind].label}.</p>
         {result.unusedColumns.length > 0 && (
           <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>

@@ -33,7 +33,10 @@ export function useIsUnread(): (conversation: ConversationSummary) => boolean {
     lastReceivedAt !== undefined && lastReceivedAt > readUpTo(storageKey(account, key));
 }
 
-/** Undefined if messages are not set up. The code is loaded on demand, because every page shows the count. */
+/**
+ * Lists the participant's conversations, or returns undefined if messages are not set up. The code is loaded on
+ * demand, because every page shows the count.
+ */
 async function readOverview(client: TaskClient): Promise<readonly ConversationSummary[] | undefined> {
   const { findKeyring, listConversations } = await import("@touchmark/tasks/internal/overview");
   return (await findKeyring(client)) && (await listConversations(client));

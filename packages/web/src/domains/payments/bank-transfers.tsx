@@ -41,7 +41,8 @@ export async function readBankBalances(client: TaskClient): Promise<readonly Ban
     ...it,
     hasBank: (await bankServerOf(client, it.currency)) !== undefined,
   });
-  return await Promise.all((await readBalances(client)).map(withBank));
+  const balances = await readBalances(client);
+  return await Promise.all(balances.map(withBank));
 }
 
 export function canSpend({ free, frozen, isPaused }: CurrencyBalance): boolean {

@@ -17,14 +17,15 @@ async function fileTarget(client: TaskClient, id: Id<"file">): Promise<Target> {
   return { name, href: `/files/${idToText("file", id)}` };
 }
 
-/** Undefined if the participant may not read the record. */
-async function targetOf(client: TaskClient, text: string): Promise<Target | undefined> {
+/** Reads the name and the link of the record with this id. Undefined if the participant may not read it. */
+async function readTarget(client: TaskClient, text: string): Promise<Target | undefined> {
   const parsed = entityOfId(text);
   if (parsed === undefined) return undefined;
   const { kind, id, entity } = parsed;
   if (kind === "file") return await fileTarget(client, toId("file", id));
   if (kind === "freq") {
-    return await fileTarget(client, (await client.require(fileRequests, toId("freq", id))).file);
+    const request = await client.require(fileRequests, toId("freq", id));
+    return await fileTarget(client, request.file);
   }
   const record = await getIfReadable(client, entity, id);
   if (record === undefined) return undefined;
@@ -34,7 +35,7 @@ async function targetOf(client: TaskClient, text: string): Promise<Target | unde
 
 /** Names the order, design or other record that money is held or paid for. */
 export function PaidFor({ record }: { readonly record: string }) {
-  const load = useCached(`paid for ${record}`, (client) => targetOf(client, record));
+  const load = useCached(`paid for ${record}`, (client) => readTarget(client, record));
   if (load.status === "loading") return <LoadingText />;
   const target = load.status === "done" ? load.value : undefined;
   if (target === undefined) return <code>{shortIdText(record)}</code>;

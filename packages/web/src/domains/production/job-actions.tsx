@@ -79,8 +79,8 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
         if (status === "RUNNING") {
           return (
-            <Read inline key={made} read={(client) => usedFieldsOf(client, job.record)}>
-              {(fields) => <FinishJob {...{ job, style, fields }} />}
+            <Read inline key={made} read={(client) => readUsedFields(client, job.record)}>
+              {(fields) => <FinishJob job={job} style={style} fields={fields} />}
             </Read>
           );
         }
@@ -99,7 +99,7 @@ interface FinishJobProps extends Pick<JobProps, "job"> {
   readonly style: ButtonStyle;
 }
 
-async function usedFieldsOf(client: TaskClient, job: Job): Promise<readonly Quantity[]> {
+async function readUsedFields(client: TaskClient, job: Job): Promise<readonly Quantity[]> {
   const lines = await readLotLines(client, job.version);
   if (lines.length > 0) {
     return materialsOf(lines).map(({ class: name, unit, min, max }) => ({

@@ -232,6 +232,7 @@ export function ReceivePage() {
   const id = params["shipment"];
   const load = useLiveRead((client) => readShipmentView(client, parseId("ship", id), me));
   if (load.status !== "done") return <PendingPage title="Receive goods" back={BACK} load={load} />;
+
   const view = load.value;
   if (!view.isIncoming) return <Redirect to={`/shipments/${id}`} />;
   if (view.packing.pallets.length > 0 && query["by"] !== "lines") return <Receiving {...view} />;

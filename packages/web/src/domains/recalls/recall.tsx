@@ -90,6 +90,7 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
     client,
     items.map((it) => it.id),
   );
+
   const inStock = items.filter((it) => it.left);
   const records = await client
     .getMany(
@@ -97,6 +98,7 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
       inStock.map((it) => it.id),
     )
     .catch(ignoreDenial);
+
   const groups = Map.groupBy(items, (it, at) => `${keys[at]} ${it.customer}`);
   const rows = Array.from(groups.values(), (all) => {
     const first = must(all.find((it) => it.supplier) ?? all[0], "a lot");

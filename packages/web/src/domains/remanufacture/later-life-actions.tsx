@@ -29,11 +29,13 @@ export function LaterLifeActions({ unit, me }: UnitProps) {
   const { id, record } = unit;
   const fixed = { unit: idToText("unit", id) };
   const label = valueOfLoad(useLiveRead((client) => laterLifeOf(client, id)))?.label;
+
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
   const isInHand =
     isOwner && isMe(me, record.custodian) && record.offer === undefined && record.flag === "none";
   const canWork = isInHand && me.roles.some((it) => it === "maker" || it === "supplier");
   if (!canWork && label === undefined) return null;
+
   return (
     <div class="row">
       {label && <Badge tone="info">{capitalize(label)}</Badge>}

@@ -157,11 +157,13 @@ function inSteps(points: readonly MeterPoint[]) {
   const start = moments.reduce((a, b) => Math.min(a, b));
   const end = moments.reduce((a, b) => Math.max(a, b));
   const stepMs = Math.max(1, Math.ceil((end - start) / CHART_STEPS));
+
   const totals = new Map(
     points.map((it, at) => [Math.round(((moments[at] ?? start) - start) / stepMs), it.total]),
   );
   const values: number[] = [];
   for (let step = 0; step <= CHART_STEPS; step++) values.push(totals.get(step) ?? values.at(-1) ?? 0);
+
   const style =
     end - start > 2 * DAY_MS ? ({ dateStyle: "medium" } as const) : ({ timeStyle: "medium" } as const);
   const format = new Intl.DateTimeFormat("en-GB", style);

@@ -58,6 +58,7 @@ export function useStartCheckout(goods: Checkout["goods"], file?: File) {
   const client = useClient();
   const act = useAction();
   const { route } = useLocation();
+  /** Saves a new checkout and opens it, unless the previous order is unfinished or keeps its ticket. */
   const start = async ({ cardId: card, material, colour }: MakerQuote, quantity: number): Promise<void> => {
     const earlier = await readCheckout();
     if (earlier !== undefined && (await unfinishedAttempt(client, earlier)) !== undefined) {
@@ -68,6 +69,7 @@ export function useStartCheckout(goods: Checkout["goods"], file?: File) {
       await act(ticketCancellation(earlier, "Replace your saved order"));
       if ((await readCheckout())?.ticket) return;
     }
+
     const { country } = destination.value;
     const address =
       earlier?.address.country === country

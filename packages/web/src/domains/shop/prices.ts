@@ -50,16 +50,21 @@ function initialOptions(goods: Goods): Options {
   return { material: saved.material, colour: saved.colour, quantity: `${saved.quantity}` };
 }
 
-/** `part` must keep its identity between renders. */
+/**
+ * Holds the buyer's options, and loads the makers' quotes for them. `part` must keep its identity between
+ * renders.
+ */
 export function usePrices(market: Market, part: MarketPart, goods: Goods): Prices {
   const [entered, setEntered] = useState(() => initialOptions(goods));
   const { country } = destination.value;
   const materials = market.materials(part, country);
   const material = materials.find((it) => it.name === entered.material) ?? materials[0];
   const colour = material?.colours.find((it) => it === entered.colour) ?? material?.colours[0];
+
   const number = /^\d+$/.test(entered.quantity.trim()) ? Number(entered.quantity) : 0;
   const quantity = number >= 1 && number <= ORDER_UNITS_MAX ? number : undefined;
   const choice = { quantity: quantity ?? 1, country, material: material?.name, colour };
+
   return {
     materials,
     options: { material: material?.name ?? "", colour: colour ?? "", quantity: entered.quantity },

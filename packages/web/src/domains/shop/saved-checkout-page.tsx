@@ -26,14 +26,17 @@ import { digestOf, newCheckoutId, unfinishedAttempt } from "./place-order.ts";
 async function restore(client: TaskClient, file: File | undefined) {
   const local = await readCheckout();
   if (local && (await unfinishedAttempt(client, local))) return "ready";
+
   const shared = await findSharedCheckout(client);
   if (shared === undefined) return local?.ticket === undefined ? "none" : "ready";
   if (local?.ticket && equalBytes(local.ticket, shared.ticket)) return "ready";
+
   const { goods } = shared;
   const checkout = { ...shared, id: newCheckoutId(), startedAt: Date.now() };
   setDestination(shared.address.country);
-  if (goods.kind === "design") await saveCheckout({ ...checkout, goods }, undefined);
-  else {
+  if (goods.kind === "design") {
+    await saveCheckout({ ...checkout, goods }, undefined);
+  } else {
     if (file === undefined || !equalBytes(await digestOf(client, file), goods.digest)) return goods;
     const size = inMillimetres(await measureModel(fileInputOf(file), readModelInWorker), goods.unit);
     await saveCheckout({ ...checkout, goods: { ...goods, size } }, file);

@@ -20,7 +20,10 @@ interface OrderStepsProps {
   readonly isShop?: boolean;
 }
 
-/** An order that left the usual path shows only the usual steps that it completed. */
+/**
+ * The steps of an order's progress. An order that left the usual path shows only the usual steps that it
+ * completed.
+ */
 function progressOf({ view, isShop }: OrderStepsProps): readonly Step[] {
   const { status, committedAt, units, terms, shippedAt, deliveredAt, dispute, ruling } = view.order;
   const words = WORDS[isShop ? "shop" : "workspace"];
@@ -32,9 +35,11 @@ function progressOf({ view, isShop }: OrderStepsProps): readonly Step[] {
     step("Shipped", shippedAt !== undefined),
     step(words.delivered, deliveredAt !== undefined),
   ];
+
   const completed = usual.filter(([, state]) => state === "done");
   const isSettled = status === "SETTLED";
   const end = step(words.end, isSettled);
+
   if (status === "CANCELLED") return [...completed, ["Cancelled", "problem"]];
   if (dispute !== undefined) {
     const ruled = isSettled && ruling === undefined ? [] : [step(words.ruled, ruling !== undefined)];

@@ -29,11 +29,13 @@ export async function readOrderView(
 ): Promise<OrderView> {
   const page = await readOrderPage(client, id);
   const { order } = page;
+
   const party = partyIn(order, viewer);
   const isUnstarted = party === "maker" && (order.status === "PLACED" || order.status === "ACCEPTED");
   const can = (action: OrderAction) =>
     viewer !== undefined && canTakeStep(page.nextSteps?.steps ?? [], action, viewer);
   const hasAllUnits = can("confirm") && order.received.length === order.units.length;
+
   const [title, seals, lacksLicence, process] = await Promise.all([
     describeGoods(client, order.terms),
     hasAllUnits ? sealsOnUnits(client, order.units) : [],

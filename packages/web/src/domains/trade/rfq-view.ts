@@ -21,6 +21,7 @@ export async function readRfqView(client: TaskClient, id: Id<"rfq">, me: Me | un
   const isMe = (it: Id<"acct">) => me !== undefined && equalBytes(it, me.id);
   const isOpen = rfq.status === "OPEN";
   const bidder = isOpen && me?.roles.includes("maker") && !isMe(rfq.buyer) ? me.id : undefined;
+
   const [matches, best] = await Promise.all([
     // Bidding does not depend on the node's index.
     bidder && client.api.call(matchMakers, { id, maker: bidder, include: "all" }).catch(() => undefined),
@@ -28,6 +29,7 @@ export async function readRfqView(client: TaskClient, id: Id<"rfq">, me: Me | un
       ? client.api.call(getBestPrice, { id }).catch(ignoreDenial)
       : undefined,
   ]);
+
   return {
     ...page,
     documents: page.documents.map((it) => ({ ...it, canOpen: me !== undefined })),

@@ -54,6 +54,7 @@ function tableOf(headers: readonly string[], cells: readonly (readonly CsvCell[]
 async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsvProps<Row>): Promise<void> {
   const all = await readRows(source);
   const rows = all.slice(0, ROWS_MAX);
+
   const idsOf = (row: Row) => fullIdsIn(`${keyOf?.(row)}`);
   const hasIds = keyOf !== undefined && rows.some((row) => idsOf(row)[0] === keyOf(row));
   const id: Column<Row> = { header: "Id", cell: (row) => idsOf(row)[0] };
@@ -61,10 +62,12 @@ async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsv
     ...columns.filter((it) => it.header !== "Actions" && !it.control),
     ...(hasIds ? [id] : []),
   ];
+
   const cells: (readonly CsvCell[])[] = [];
   for (let at = 0; at < rows.length; at += BATCH_ROWS) {
     cells.push(...(await readCsvCells(exported, rows.slice(at, at + BATCH_ROWS), idsOf)));
   }
+
   const headers = exported.map((it) => it.csvHeader ?? it.header);
   const name = label.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, "-");
   const isCut = all.length > rows.length;

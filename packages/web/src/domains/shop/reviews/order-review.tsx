@@ -59,6 +59,7 @@ export function OrderReview({ id, order }: { readonly id: Id<"ordr">; readonly o
   const read = async () => (isSettled ? await readOrderReview(client, id) : undefined);
   const load = useLoad(read, [client, idToText("ordr", id), isSettled], { live: true });
   if (!isSettled || load.status !== "done") return null;
+
   if (load.value !== undefined) {
     return (
       <Card
