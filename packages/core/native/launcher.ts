@@ -40,7 +40,7 @@ export function previousProgram(name: ProgramName, env: Environment): OtherProgr
   return own ? programIn(join(own, PREVIOUS_DIRECTORY), name, { ...env, [NEXT_RELEASE]: own }) : undefined;
 }
 
-/** Undefined unless the next release has started this process. */
+/** Returns the program `name` of the next release, if that release has started this process. */
 export function nextProgram(name: ProgramName, env: Environment): OtherProgram | undefined {
   const { [NEXT_RELEASE]: next, ...others } = env;
   return next ? programIn(next, name, others) : undefined;
@@ -63,7 +63,10 @@ export function namesDescriptor(argument: string): boolean {
   return /(?:^|=)\/(?:dev|proc\/self)\/fd\//.test(argument);
 }
 
-/** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
+/**
+ * Whether this process can read the file a second time. It cannot read a pipe again, or a file that only root can
+ * read after the process has given up root (N-597).
+ */
 export function canReadAgain(file: string): boolean {
   try {
     accessSync(file, constants.R_OK);

@@ -24,6 +24,7 @@ const SPKI_TEMPLATES: Readonly<Record<SignatureAlgorithm, Buffer>> = {
   p256: Buffer.from(`3039301306072a8648ce3d020106082a8648ce3d030107032200${"00".repeat(33)}`, "hex"),
 };
 
+/** A cache of one algorithm's parsed public keys. See `PARSED_KEYS_MAX` for its policy. */
 export class ParsedKeys {
   readonly #info: Buffer;
   /** The value is undefined for a key that has been seen only once. */

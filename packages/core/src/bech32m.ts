@@ -35,13 +35,17 @@ export function toBech32m(prefix: string, bytes: Uint8Array): string {
 export function fromBech32m(text: string): Result<PrefixedBytes, Bech32mCode> {
   if (text.length > BECH32M_CHARACTERS_MAX) return reject("TEXT_LENGTH", { got: text.length });
   if (text !== text.toLowerCase()) return reject("TEXT_CASE");
+
+  // BIP 173: "1" separates the prefix from the data. Only the prefix can contain another "1".
   const separator = text.lastIndexOf("1");
   const prefix = text.slice(0, Math.max(separator, 0));
   if (!VALID_PREFIX.test(prefix)) return reject("TEXT_PREFIX");
+
   const data = text.slice(separator + 1);
   if (data.length < CHECKSUM_CHARACTERS) return reject("TEXT_LENGTH", { got: text.length });
   const invalid = data.search(OUTSIDE_ALPHABET);
   if (invalid >= 0) return reject("TEXT_CHARACTER", { at: separator + 1 + invalid });
+
   const decoded = bech32m.decodeUnsafe(text);
   if (decoded === undefined) return reject("TEXT_CHECKSUM");
   const bytes = bech32m.fromWordsUnsafe(decoded.words);

@@ -1,3 +1,9 @@
+/**
+ * SHA-256 with domain separation: each input is prefixed with a *domain* (a type name, chain id and epoch),
+ * so that a digest is valid for only one purpose. Nodes pass in the native `Hasher`, and browsers the
+ * portable (pure TypeScript) one.
+ */
+
 import { sha256 as portableSha256 } from "@noble/hashes/sha2.js";
 import { Writer } from "./codec/index.ts";
 import type { Epoch } from "./units.ts";
@@ -5,11 +11,6 @@ import type { Brand } from "./util/brand.ts";
 import { concatBytes, u64ToBytes, utf8Length, utf8ToBytes } from "./util/bytes.ts";
 import { assert } from "./util/errors.ts";
 
-/**
- * SHA-256 with domain separation: each input is prefixed with a *domain* (a type name, chain id and epoch),
- * so that a digest is valid for only one purpose. Nodes pass in the native `Hasher`, and browsers the
- * portable (pure TypeScript) one.
- */
 export const DIGEST_BYTES = 32;
 
 export type Digest = Brand<Uint8Array, "Digest">;

@@ -17,7 +17,7 @@ export type JsonCode = CodecCode | "JSON_TYPE" | "JSON_UNKNOWN_FIELD" | "JSON_TE
 
 const U64_DIGITS_MAX = 20;
 
-/** Undefined for invalid JSON. */
+/** Parses JSON without throwing. Returns undefined for invalid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -24,7 +24,7 @@ export function encryptionKeyPathOf(keyFile: string): string {
   return `${keyFile.replace(/\.json$/, "")}.encryption.txt`;
 }
 
-/** Empty if the file does not exist. */
+/** Reads a key file, and throws if others can access it. Returns "" if the file does not exist. */
 async function readText(path: string): Promise<string> {
   try {
     const handle = await open(path, "r");
@@ -63,7 +63,7 @@ async function encrypt(text: string, passphrase: string): Promise<string> {
   return armor.encode(await encrypter.encrypt(text));
 }
 
-/** Undefined unless every line is a key or a comment. */
+/** Parses one key per line, and skips comments and blank lines. Returns undefined if any other line is not a key. */
 export function parseEncryptionKeys(text: string): readonly EncryptionKeyPair[] | undefined {
   const lines = text.split("\n").map((it) => it.trim());
   const keys = lines.filter((it) => it !== "" && !it.startsWith("#")).map(identityFromText);

@@ -20,7 +20,7 @@ export function pinContextOf({ publicKey, module, token, label }: Omit<HsmKeyFil
   return JSON.stringify([HSM_KEY_FILE_VERSION, publicKey, module, token, label]);
 }
 
-/** Undefined unless the text is a valid HSM key file. */
+/** Parses and validates the JSON of an HSM key file. Returns undefined if it is invalid. */
 export function parseHsmKeyFile(text: string): HsmKeyFile | undefined {
   let fields: Readonly<Record<string, unknown>>;
   try {

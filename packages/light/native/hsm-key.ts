@@ -179,15 +179,18 @@ export type HsmKeyOrigin = "generate" | "existing" | SecretKey;
 function createKey({ library, location }: HsmAccess, session: bigint, origin: "generate" | SecretKey): void {
   const { label } = location;
   if (library.find(session, { label }).length > 0) throw failure("HSM_KEY_EXISTS", location);
+
   const common: Template = { keyType: CKK_EC_EDWARDS, token: true, label, id: label };
   const publicKey: Template = { ...common, class: CKO_PUBLIC_KEY, verify: true, ecParams: ED25519_OID };
   const protection: Template = { private: true, sensitive: true, extractable: false };
   const uses: Template = { sign: true, decrypt: false, unwrap: false, derive: false };
   const privateKey: Template = { ...common, ...protection, ...uses, class: CKO_PRIVATE_KEY };
+
   if (origin === "generate") {
     library.generateKeyPair(session, publicKey, privateKey);
     return;
   }
+
   library.create(session, { ...privateKey, ecParams: ED25519_OID, value: origin.bytes });
   const ecPoint = concatBytes(OCTET_STRING_HEADER, nativeSigner(origin).publicKey);
   library.create(session, { ...publicKey, ecPoint });

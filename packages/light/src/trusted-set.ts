@@ -215,15 +215,18 @@ export class TrustedSet {
     if (!namesNextSet(this.chain, finality, validators)) return reject("SET_MISMATCH", { epoch });
     const verified = this.verifyFinality(finality);
     if (isRejection<LightCode>(verified)) return verified;
+
     const { latest, validators: before } = this.state;
     // All clients must agree on a set's first epoch, because its fingerprint covers that epoch.
     if (equalBytes(concatBytes(...before), concatBytes(...validators))) {
       return reject("SET_MISMATCH", { epoch });
     }
+
     // K-7: a recovery retires the keys that signed `latest`, so they cannot have signed it afterwards.
     if (finality.recovery !== undefined && latest !== undefined && latest.height > finality.height) {
       this.stop([latest, finality]);
     }
+
     this.update({ epoch: Epoch.of(epoch + 1), validators });
     return true;
   }

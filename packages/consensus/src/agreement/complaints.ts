@@ -105,6 +105,7 @@ export class Complaints {
     const { countsAgainstLeader, resetsAfterFastHeight } = state.rules.agreement;
     const oldest = this.oldest();
     const isLate = oldest !== undefined && state.now - oldest > 2n * inclusionDelay;
+
     // One stall delays several heights in quick succession, and counts once.
     const last = this.slowHeights.at(-1)?.at;
     const isNewStall = isLate && (last === undefined || state.now - last > 2n * inclusionDelay);
@@ -113,6 +114,7 @@ export class Complaints {
     } else if (!isLate && resetsAfterFastHeight) {
       this.slowHeights = [];
     }
+
     this.forgetResolved();
     this.lastDelivery = state.now;
   }

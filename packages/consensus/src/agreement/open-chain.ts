@@ -277,6 +277,7 @@ export class OpenChain {
   candidate(height: Height, parentDigest: Digest): Candidate | readonly TransactionRecord[] | undefined {
     const parent = this.parentOf(height, parentDigest);
     if (parent === undefined) return undefined;
+
     const roster = this.state.rosterAt(height);
     const tips = roster.map((key, i) => {
       const from = this.positionAtParent(parent, key, i);
@@ -284,6 +285,7 @@ export class OpenChain {
     });
     const longest = this.candidateOf(parent, height, tips);
     if (longest === undefined || "length" in longest || !this.tooManyLive(longest.point)) return longest;
+
     this.discard(longest.point);
     // C-3: cover fewer batches of each lane that would have more than `liveMax` pending sightings.
     const { liveBefore } = longest.point;
@@ -306,6 +308,7 @@ export class OpenChain {
   ): Candidate | undefined {
     const parent = this.parentOf(height, parentDigest);
     if (parent === undefined) return undefined;
+
     const missingSet = new Set(missing);
     const tips: Tip[] = [];
     for (const [i, key] of this.state.rosterAt(height).entries()) {
@@ -315,6 +318,7 @@ export class OpenChain {
       if ((path[end]?.heldAt ?? requiredBefore) < requiredBefore) return undefined;
       tips.push(tipAt(end < 0 ? path.at(-1) : path[end - 1], from));
     }
+
     const shorter = this.candidateOf(parent, height, tips);
     if (shorter === undefined || "length" in shorter) return undefined;
     if (!this.tooManyLive(shorter.point)) return shorter;

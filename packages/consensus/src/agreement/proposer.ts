@@ -55,12 +55,19 @@ export class Proposer {
     this.lastAt = undefined;
   }
 
+  /**
+   * As the leader of an active view, proposes a cut for the next height if one is ready. If the view change chose
+   * a cut for that height, only that cut may be proposed (P-4). Otherwise the leader builds a new one.
+   */
   proposeReady(): void {
     const { state } = this.context;
     if (!state.isLeader || !state.viewActive || state.halted) return;
+
     for (const height of this.proposed.keys()) if (height <= state.finalHeight) this.proposed.delete(height);
+
     const slot = this.slot();
     if (slot === undefined) return;
+
     const chosen = this.context.views.chosenAt(slot.height);
     if (chosen !== undefined) {
       // A later view may have committed another cut, which this view must not propose.
@@ -74,6 +81,7 @@ export class Proposer {
       if (cut !== undefined && equalBytes(cut.parent, slot.parent)) this.propose(cut, slot.certificate);
       return;
     }
+
     const candidate = this.candidate(slot);
     if (candidate === undefined) return;
     this.wasFull = candidate.point.full;
@@ -151,15 +159,18 @@ export class Proposer {
     const { state } = this.context;
     assert(state.isLeader && state.viewActive, "P-4: only the leader of an active view may propose");
     assert(!this.proposed.has(cut.height), "P-7: a leader must propose at most once per view and height");
+
     const { epoch } = state.committee;
     const { view } = state;
     const digest = cutDigest(state.chain, epoch, cut);
     const at = { epoch, view, height: cut.height, digest };
     const signature = state.signer.sign(voteDigest(state.chain, "preprepare", at));
     const message = { kind: "preprepare" as const, epoch, view, cut, parentCertificate, signature };
+
     this.proposed.set(cut.height, message);
     this.lastAt = state.now;
     this.lastHeight = cut.height;
+
     state.out.observe({ kind: "proposed", view, height: cut.height, digest });
     state.out.persistAndBroadcast(message);
     // The leader's PREPARE follows in this step, so the two messages share a disk write and their packets.

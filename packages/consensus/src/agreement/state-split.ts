@@ -57,20 +57,26 @@ export class SplitDetector {
     if (first === undefined ? vote.view === undefined : contradicts(vote, first)) this.compare(vote);
   }
 
-  /** Compares the result of a block that is known or claimed to be committed. */
+  /**
+   * Compares the result of a block that is known or claimed to be committed with the first result seen at its
+   * height. A difference is reported once per height.
+   */
   compare(body: FinalBody): void {
     const { finalHeight, params, out } = this.state;
     const { height } = body;
     const oldest = finalHeight - LATE_HEIGHTS;
     if (height <= oldest || height > finalHeight + 2 * params.window) return;
+
     if (!this.first.has(height)) {
       for (const known of this.first.keys()) if (known <= oldest) this.first.delete(known);
       this.first.set(height, body);
       return;
     }
+
     const first = this.first.get(height);
     if (first === undefined) return;
     if (isSameState(first, body)) return;
+
     const fields = differingFields(first, body);
     this.first.set(height, undefined);
     out.observe({ kind: "stateSplit", height, fields });

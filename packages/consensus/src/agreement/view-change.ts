@@ -127,11 +127,13 @@ export class ViewChanger {
   private sendNewViewIfReady(): void {
     const { state } = this.context;
     if (state.viewActive || !state.isLeader || this.ownNewView?.view === state.view) return;
+
     const changes = [...this.claims.values()]
       .filter((it) => it.view === state.view)
       .sort((a, b) => a.validator - b.validator)
       .slice(0, state.committee.quorum);
     if (changes.length < state.committee.quorum) return;
+
     const { chosen } = chooseForView(changes);
     const body = {
       epoch: state.committee.epoch,
@@ -141,6 +143,7 @@ export class ViewChanger {
     };
     const signature = state.signer.sign(newViewDigest(state.chain, body));
     const message: NewView = { kind: "newView", ...body, signature };
+
     this.ownNewView = message;
     state.out.persistAndBroadcast(message);
   }
@@ -148,6 +151,7 @@ export class ViewChanger {
   onNewView(message: NewView): void {
     const { state } = this.context;
     if (message.view < state.view || (message.view === state.view && state.viewActive)) return;
+
     const choice = chooseForView(message.viewChanges);
     // P-4: recompute the choice and ignore a leader that chose differently. The VIEW-CHANGEs are signed, so
     // the leader cannot remove a certificate from them.
@@ -155,6 +159,7 @@ export class ViewChanger {
       state.out.observe({ kind: "ignored", message: "newView", reason: "P-4 CHOICE" });
       return;
     }
+
     for (const change of message.viewChanges) this.adoptCertificates(change);
     this.accept(message);
     state.out.persist({ kind: "acceptedView", newView: message });

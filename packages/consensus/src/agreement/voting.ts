@@ -81,14 +81,17 @@ export class Voting {
     // P-13: a validator that sends its COMMIT needs those of the others.
     if (vote.kind === "commit") this.context.postponedCommits.release(vote.height);
     if (!this.isBuffered(vote.height)) return false;
+
     const instance = this.context.instances.at(vote.height);
     const ballot = vote.kind === "prepare" ? instance.prepares : instance.commits;
     if (!ballot.add(vote)) return false;
+
     const existing = vote.kind === "prepare" ? instance.certificates.forView(vote.view) : instance.committed;
     if (existing !== undefined) return false;
     const { committee } = this.context.state;
     const quorum = ballot.quorum(committee, vote.view, this.rules.quorum(committee));
     if (quorum === undefined) return false;
+
     const { epoch, view, height } = vote;
     if (vote.kind === "prepare") this.adoptCertificate({ epoch, view, height, ...quorum });
     else instance.committed = { kind: "committed", epoch, view, height, ...quorum };
@@ -160,15 +163,21 @@ export class Voting {
     return this.context.open.find(digest)?.cut ?? this.deliveredCut(height, digest);
   }
 
+  /**
+   * Sends PREPARE for the leader's proposal at this height, once it is valid and its parent chain is known. The
+   * cut is written to the WAL before the vote (P-7).
+   */
   private prepare(instance: Instance): void {
     const { state } = this.context;
     // P-1: a view certifies at most one cut per height, because any two quorums share a correct validator,
     // which sends only one PREPARE there.
     if (instance.preparedIn !== undefined && instance.preparedIn >= state.view) return;
+
     const proposal = instance.proposalOf(state.committee.leaderOf(state.view), state.view);
     if (proposal === undefined || proposal.rejection !== undefined) return;
     const { cut } = proposal.message;
     if (this.rules.isChained && this.chainBelow(instance.height, cut.parent) === undefined) return;
+
     const open = this.context.open.add(cut, proposal.digest);
     const chosen = this.context.chosenAt(instance.height);
     // P-4: an earlier view may have committed the chosen cut, so no other cut may be certified here.
@@ -177,6 +186,7 @@ export class Voting {
       return;
     }
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
+
     this.persistCut(cut, open.digest);
     state.batching.onPrepare(instance.height, {
       transactions: open.point?.transactions.length ?? 0,
@@ -287,16 +297,19 @@ export class Voting {
     const { state } = this.context;
     const { self } = state;
     if (self === undefined) return;
+
     assert(state.viewActive, "P-1: a vote needs an active view");
     assert(
       instance.height > state.finalHeight && state.windowOpen(instance.height),
       "P-2: a vote must be within the window",
     );
     assert(this.persisted.has(bytesToKey(digest)), "P-7: a cut must be in the WAL before a vote for it");
+
     instance.recordVote(kind, state.view);
     const at = { epoch: state.committee.epoch, view: state.view, height: instance.height, digest };
     const signature = state.signer.sign(voteDigest(state.chain, kind, at));
     const message: Vote = { kind, ...at, validator: self, signature };
+
     state.out.persist({ kind: "sent", message });
     if (kind === "commit") this.context.postponedCommits.add(message);
     else state.out.broadcast(message);

@@ -82,15 +82,18 @@ export class Sightings {
     const timestamp = this.own.finishVerification(ref);
     // S-1: the body is invalid, or its verification timed out and its timestamp was discarded.
     if (metadata === undefined || timestamp === undefined) return undefined;
+
     const record = state.table.use(metadata.txid);
     const isNew = record.metadata === undefined;
     // An ordered body is held too, so that the host releases its new copy.
     if (isNew) state.table.hold(record, metadata, timestamp);
-    if (isNew && record.orderedAt !== undefined) this.decline(record, "ORDERED");
-    else if (isNew) {
+    if (isNew && record.orderedAt !== undefined) {
+      this.decline(record, "ORDERED");
+    } else if (isNew) {
       state.out.persist({ kind: "body", transaction: metadata, arrived: timestamp });
       this.consider(record, timestamp);
     }
+
     state.table.release(record);
     return record;
   }
@@ -328,12 +331,15 @@ export class Sightings {
     this.dropOverdue();
     const dueAt = this.dueAt(mode, isWithFinal);
     if (dueAt === undefined || dueAt > state.now) return undefined;
+
     this.retryAt = state.now + state.params.batchInterval;
     const foreignHead = this.foreignHead();
     // S-7: a head can never be taken back, so a wrong clock must not sign one.
     if (!state.rules.lanes.trustsClock(clocks.isConfirmed, state.now - foreignHead)) return undefined;
+
     const sealed = this.own.seal(epoch, state.now, foreignHead);
     if (sealed === undefined) return undefined;
+
     this.retryAt = 0n;
     if (sealed.sighted.length > 0) this.heartbeats = 0;
     else this.backOff();

@@ -80,17 +80,21 @@ export class LaneSet {
     const lane = this.get(batch.lane);
     if (lane === undefined) return { kind: "invalid", reason: "UNKNOWN_LANE" };
     if (batch.epoch > epochNow + 1) return { kind: "invalid", reason: "LATER_EPOCH" };
+
     const info = batchInfo(this.chain, batch);
     if (lane.find(info.key) !== undefined) return { kind: "known" };
+
     if (!hasValidTimestamps(batch)) {
       this.fork(lane, { first: batch, second: undefined });
       return { kind: "invalid", reason: "INVALID_TIMESTAMPS" };
     }
     if (batch.seq <= lane.settled.seq) return this.compareWithSettled(lane, batch, info);
+
     const other = lane.firstAt(batch.seq)?.batch;
     if (other !== undefined) this.fork(lane, { first: other, second: batch });
     if (lane.dead) return { kind: "invalid", reason: "DEAD_LANE" };
     if (!isOwn && !lane.hasCapacityFor(info)) return { kind: "invalid", reason: "LANE_FULL" };
+
     const added = this.link(lane, batch, info, now);
     if (added.kind === "held") this.linkSuccessors(lane, added.held, now, isOwn);
     // V-1: a cut needs this batch, but the previous batch of the lane is missing. Changing `version` makes
@@ -169,9 +173,11 @@ export class LaneSet {
       records.push(record);
       return { txid: record.txid, timestamp };
     });
+
     const { digest, key, prevKey, bytes } = info;
     const shared = { ...batch, sightings };
     const held: HeldBatch = { digest, key, prevKey, bytes, batch: shared, records, timestamps, heldAt: now };
+
     lane.hold(held);
     this.version++;
     this.listener.held(lane, held);

@@ -324,6 +324,7 @@ export class Lane {
   settle(tip: Tip): readonly HeldBatch[] {
     const covered = this.path(this.settled, tip);
     if (covered === undefined) return [];
+
     for (const { digest } of covered) this.settledDigests.push(digest);
     const last = covered[covered.length - 1];
     if (last !== undefined) {
@@ -331,6 +332,7 @@ export class Lane {
       assert(last.batch.head > this.settled.head, "S-1: the heads of a lane must strictly increase");
       this.settled = positionOf(last);
     }
+
     for (const [key, seq] of this.needed) if (seq <= tip.seq) this.needed.delete(key);
     const dropped = this.forked ? this.obsoleteBatches(tip) : covered;
     for (const held of dropped) this.remove(held);
@@ -338,6 +340,7 @@ export class Lane {
       // If this batch followed the tip, it would be linked by now. So it is obsolete or on another branch.
       if (batch.seq <= tip.seq + 1) this.takeSuccessor(prevKey);
     }
+
     const isPrefix = covered.every((held, i) => this.mainBranch[i] === held);
     this.mainBranch = isPrefix ? this.mainBranch.slice(covered.length) : this.longestBranch();
     return dropped;

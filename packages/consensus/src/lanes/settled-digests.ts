@@ -19,7 +19,9 @@ export class SettledDigests {
 
   /** Appends the digest of the next sequence number. */
   push(digest: Digest): void {
-    const at = (this.count++ % this.batchesMax) * DIGEST_BYTES;
+    const at = (this.count % this.batchesMax) * DIGEST_BYTES;
+    this.count++;
+
     if (at === this.bytes.length) {
       const wanted = Math.max(2 * at, INITIAL_BATCHES * DIGEST_BYTES);
       const grown = new Uint8Array(Math.min(wanted, this.batchesMax * DIGEST_BYTES));

@@ -52,11 +52,13 @@ export class IntakeQueue<Body> {
     now: bigint,
   ): FairQueue<Arrival<Body>> | undefined {
     if (sender === undefined) return this.forUnknown(CLIENTS);
+
     const all = this.root.find(CLIENTS);
     const source = all?.find(client);
     const queued = source?.find(sender)?.items;
     const since = queued?.first?.submission?.since;
     if (since !== undefined && now - since > SENDER_WAIT_MAX) return undefined;
+
     const factor = (queued?.size ?? 0) < LIGHT_SENDER_MAX && bytes <= SMALL_BYTES_MAX ? 2 : 1;
     if ((source?.bytes ?? 0) + bytes > factor * CLIENT_BYTES_MAX) return undefined;
     if ((all?.bytes ?? 0) + bytes > factor * ALL_CLIENTS_BYTES_MAX) return undefined;

@@ -118,15 +118,18 @@ export class Mempool<Body> {
   ): void {
     const since = this.ports.elapsed();
     const submission: Submission<Body> = { client, since, arrivals: [], results: [], pending: 0, onResults };
-    for (const it of transactions) {
+    for (const transaction of transactions) {
       submission.results.push(
-        typeof it === "string" ? { status: "rejected", code: it } : this.submitOne(it, submission),
+        typeof transaction === "string"
+          ? { status: "rejected", code: transaction }
+          : this.submitOne(transaction, submission),
       );
     }
     this.bundler.flush();
     submission.pending = submission.arrivals.length;
-    if (submission.pending === 0) this.respond(submission);
-    else {
+    if (submission.pending === 0) {
+      this.respond(submission);
+    } else {
       this.submissions.add(submission);
       this.scheduleRun();
     }
@@ -470,7 +473,9 @@ export class Mempool<Body> {
       // N-650: anyone can submit an ordered transaction again. That must cost no disk space and no budget.
       entry.charge?.refund();
       entry.charge = undefined;
-    } else this.ports.storeBody(entry.body);
+    } else {
+      this.ports.storeBody(entry.body);
+    }
   }
 
   private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos): void {

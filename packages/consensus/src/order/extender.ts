@@ -86,9 +86,11 @@ export class Extender {
     this.ranking.setUp(counting, advance.f, this.ignoredUpTo(from.horizon));
     const isRecovery = advance.recoveryHorizon !== undefined;
     const ranked = this.ranking.rank(isRecovery ? [] : this.candidates(from, advance.f, lanes, sighted));
+
     const job: OrderJob = { from, advance, tipsHorizon, step, ranked };
     const chosen = this.choose(job);
     if ("missing" in chosen) return chosen;
+
     const result = this.result(job, chosen, lanes);
     // K-2: a recovery cut ranks no transaction, so the next cut must rank all of them.
     return isRecovery ? { ...result, f: undefined, timestamped: undefined } : result;
@@ -130,26 +132,33 @@ export class Extender {
     return entries;
   }
 
-  /** Chooses the horizon and the block's transactions (C-2, O-2, O-3). */
+  /**
+   * Chooses the horizon and the block's transactions (C-2, O-2, O-3): sorts the due transactions by timestamp, and
+   * takes what fits within the limits. If the choice depends on bodies that have not arrived, it lists those instead.
+   */
   private choose({ from, advance, tipsHorizon, ranked }: OrderJob): BlockChoice | MissingBodies {
     const { entries, timestamps } = ranked;
     const dueSet = new DueSet(entries.length);
     for (let i = 0; i < entries.length; i++) {
       if ((timestamps[i] ?? 0n) <= tipsHorizon) this.classify(ranked, i, from.horizon, dueSet);
     }
+
     const order = sortByTimestamp(dueSet.due.subarray(0, dueSet.count), timestamps);
     const bytesAt = (position: number): number => dueSet.bytes[order[position] ?? NONE] ?? 0;
     const timestampAt = (position: number): bigint => timestamps[order[position] ?? NONE] ?? 0n;
     const list = { length: order.length, timestampAt, bytesAt };
+
     // C-2: if the horizon cannot advance, the block is empty, because sightings may still be missing.
     const choice =
       tipsHorizon > from.horizon
         ? chooseHorizon(list, from.horizon, tipsHorizon, this.limits)
         : { horizon: tipsHorizon, due: 0, full: false };
+
     // V-1: a body is needed to tell whether its transaction is due. Bodies beyond the chosen horizon are not
     // needed, because more due transactions could only lower that horizon.
     const missing = dueSet.unknown.filter((i) => must(timestamps[i], "timestamp") <= choice.horizon);
     if (missing.length > 0) return { missing: missing.map((i) => must(entries[i], "entry").record) };
+
     this.ranking.breakTies(ranked, order, choice.due, advance.parentDigest);
     const fitting = prefixThatFits(choice.due, bytesAt, this.limits);
     const included = order.subarray(0, fitting < choice.due && !this.rules.takesPrefix ? 0 : fitting);
@@ -226,6 +235,7 @@ export class Extender {
     this.ranking.ignore(this.ignoredUpTo(horizon));
     const timestamped: Entry[] = [];
     let stillDue = 0;
+
     entries.forEach((entry, i) => {
       if (isIncluded[i] === 1) return;
       // Ignoring old timestamps can only raise a consensus timestamp, so one above the horizon stays there.
@@ -239,8 +249,11 @@ export class Extender {
       if (this.rules.isInTime(timestamp, horizon, validUntil, this.limits.ttl)) {
         stillDue++;
         timestamped.push(entry);
-      } else departures.push({ entry, orderedUntil: undefined, newest: NONE, orderedBefore: undefined });
+      } else {
+        departures.push({ entry, orderedUntil: undefined, newest: NONE, orderedBefore: undefined });
+      }
     });
+
     return { timestamped, stillDue };
   }
 

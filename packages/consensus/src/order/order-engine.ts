@@ -227,15 +227,19 @@ export class OrderEngine {
     assert(isPoint(point), "the point must come from an order engine");
     const { parent, step } = must(point.link, "parent link of the point being settled");
     assert(parent === this.settledPoint, "points must settle in order");
+
     if (!descendsFrom(this.cursor.current, point)) this.cursor.moveTo(point);
     for (const sibling of parent.children) if (sibling !== point) this.release(sibling);
+
     const { sightings, entries, remembered } = this.stores;
     remembered.advance(step.departures, point.horizon);
     for (const { newest } of step.departures) sightings.freeChain(newest, entries);
+
     const remaining = new Set(point.lanes.map(({ lane }) => lane));
     const departed = parent.lanes.map(({ lane }) => lane).filter((lane) => !remaining.has(lane));
     this.leaving = [...this.leaving, ...departed];
     this.freeIgnored(point);
+
     point.link = undefined;
     this.settledPoint = point;
   }

@@ -106,8 +106,10 @@ class Shard {
     const mask = slots.length - 2;
     let hole = this.home(hash);
     while (slots[hole] !== hash || slots[hole + 1] !== location) hole = this.next(hole);
+
     // A search stops at an empty slot, so move back each later entry whose search passes the hole.
     for (let at = this.next(hole); slots[at] !== EMPTY; at = this.next(at)) {
+      // Both distances wrap around. An entry stays if its home lies between the hole and its slot.
       if (((at - this.home(slots[at] ?? 0)) & mask) < ((at - hole) & mask)) continue;
       slots[hole] = slots[at] ?? 0;
       slots[hole + 1] = slots[at + 1] ?? 0;
@@ -115,6 +117,7 @@ class Shard {
     }
     slots[hole] = EMPTY;
     this.size--;
+
     const isSparse = 8 * this.size < LOAD_MAX * slots.length;
     if (isSparse && slots.length > 2 * SHARD_SLOTS_MIN) this.resize(slots.length / 2);
   }

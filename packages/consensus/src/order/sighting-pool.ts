@@ -86,6 +86,7 @@ export class SightingPool {
       before === NONE || timestamp > this.timestampOf(before),
       "S-1: timestamps in a lane must strictly increase",
     );
+
     this.timestamps[at] = timestamp;
     this.laneIds[at] = lane.id;
     this.departed[at] = 0;
@@ -93,6 +94,7 @@ export class SightingPool {
     this.older[at] = entry.newest;
     this.beforeInLane[at] = before;
     this.afterInLane[at] = NONE;
+
     if (before === NONE) lane.oldest = at;
     else this.afterInLane[before] = at;
     lane.newest = at;

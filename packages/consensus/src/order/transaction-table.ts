@@ -60,6 +60,10 @@ export function isAnyBodyMissing(records: readonly TransactionRecord[]): boolean
   return records.findLastIndex(isBodyMissing) >= 0;
 }
 
+/**
+ * The replica's transaction records by txid, as a hash table with chaining. A txid has at most one record, which
+ * exists from the first `use` until the last `release`.
+ */
 export class TransactionTable {
   private readonly hash: TxidHash;
   /** Keyed by a small integer, because building and hashing a string would cost several times as much. */

@@ -26,15 +26,18 @@ function defectOf(election: Election, electorate: Electorate): string | undefine
   const { n, f } = electorate;
   const views = [...Array.from({ length: SAMPLED_VIEWS }, (_, view) => view), View.max];
   const results = views.map((view) => ({ view, leader: election(electorate, view) }));
+
   const invalid = results.find(({ leader }) => !Number.isInteger(leader) || leader < 0 || leader >= n);
   if (invalid !== undefined) {
     return `returned ${invalid.leader} for view ${invalid.view}. It must return an index from 0 to ${n - 1}`;
   }
+
   // The reverse order exposes an election that counts its calls.
   const changed = results.findLast(({ view, leader }) => election(electorate, view) !== leader);
   if (changed !== undefined) {
     return `returned two different leaders for view ${changed.view}. It must depend only on its arguments`;
   }
+
   if (Number.isFinite(viewsToCorrectLeader(election, electorate))) return undefined;
   return `chose fewer than ${f + 1} different leaders in ${SLOWDOWN_MAX * (f + 1)} consecutive views. It must rotate, so that a faulty leader is replaced`;
 }

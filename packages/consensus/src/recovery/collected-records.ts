@@ -48,9 +48,11 @@ export class CollectedRecords {
     this.prepareCertificates = records.flatMap((it) => (it.kind === "certificate" ? it.certificate : []));
     const batches = records.flatMap((it) => (it.kind === "batch" ? it.batch : []));
     this.batches = Map.groupBy(batches, (it) => batchInfo(chain, it).key);
-    for (const it of records) {
-      if (it.kind === "cut") this.cuts.set(bytesToKey(cutDigest(chain, it.epoch, it.cut)), it.cut);
-      if (it.kind === "body") this.bodies.set(bytesToKey(it.transaction.txid), it);
+    for (const record of records) {
+      if (record.kind === "cut") {
+        this.cuts.set(bytesToKey(cutDigest(chain, record.epoch, record.cut)), record.cut);
+      }
+      if (record.kind === "body") this.bodies.set(bytesToKey(record.transaction.txid), record);
     }
   }
 

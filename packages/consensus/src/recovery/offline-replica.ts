@@ -123,6 +123,7 @@ export class OfflineReplica {
       this.uncertifiedEpochEnd === undefined,
       "K-2: a recovery block needs a height in the current epoch",
     );
+
     const { horizon } = state.delivered;
     const { height, parent } = this.next;
     const tips = state.roster.map((key) => {
@@ -130,6 +131,7 @@ export class OfflineReplica {
       return { seq, digest };
     });
     const cut = { height, parent, horizon: resumeAt > horizon ? resumeAt : horizon, tips, recovery };
+
     const instance = instances.at(height);
     instance.implied = open.add(cut).digest;
     this.tick();
@@ -179,15 +181,18 @@ export class OfflineReplica {
     const { state, lanes, open, instances, delivery } = this.replica;
     const cut = this.collected.cut(digest);
     if (cut === undefined) return false;
+
     const batches = state.roster.flatMap((key, i) => {
       const { settled } = must(lanes.get(key), "a lane of the roster");
       return this.collected.path(settled, cut.tips[i] ?? settled);
     });
     for (const batch of batches) lanes.add(batch, batch.epoch, state.now, true);
     if (!this.addBodies(open.add(cut))) return false;
+
     for (const batch of batches) this.records.push({ kind: "batch", batch });
     this.records.push({ kind: "cut", epoch: this.committee.epoch, cut });
     if (certificate !== undefined) this.records.push(certificate);
+
     if (certificate?.kind === "finality") delivery.restoreFinality(certificate.finality);
     instances.at(cut.height).implied = digest;
     this.tick();

@@ -269,6 +269,7 @@ export class Inbox {
       state.out.observe({ kind: "ignored", message: "batch", reason: "UNKNOWN_LANE" });
       return false;
     }
+
     const { version } = lanes;
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
     if (added.kind === "conflict") lateConflicts.onConflict(added.lane, batch, added.settled);
@@ -276,6 +277,7 @@ export class Inbox {
     if (added.kind === "invalid") {
       state.out.observe({ kind: "ignored", message: "batch", reason: added.reason });
     }
+
     // S-3: request the missing predecessor from the sender, unless it arrives shortly.
     const isRequested = added.kind === "unlinked" && requests.gap(added.lane, [from]);
     return isRequested || lanes.version !== version;

@@ -368,10 +368,12 @@ export class Incarnation implements StateMachine<Input, Effect> {
     const { state } = this;
     const instance = this.instances.find(height);
     const proposal = instance?.proposalOf(state.committee.leaderOf(state.view), state.view);
+
     this.inclusion.onDelivered();
     this.pacemaker.onDelivered();
     const own = state.rosterAt(height).findIndex((key) => state.isSelf(key));
     this.sightings.coveredLive = point.liveAfter[own] ?? 0;
+
     // Y-1: a cleanup visits every pending transaction, and a replayed WAL makes very many of them pending.
     this.deliveredSinceCleanup += point.transactions.length + 1;
     const cleansUp = !state.isFarBehind || this.deliveredSinceCleanup >= state.table.size / CLEANUP_DIVISOR;
@@ -379,6 +381,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
       this.deliveredSinceCleanup = 0;
       this.sightings.onDelivered();
     }
+
     // P-8: heights delivered during catch-up do not reflect on the leader.
     if (state.highestFinalHeight > height) {
       if (cleansUp) this.complaints.forgetResolved();
@@ -523,6 +526,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.postponedCommits.tick();
     this.stragglers.tick();
     this.reviewView();
+
     const complaint = this.complaints.own;
     const isBusy = () =>
       complaint !== undefined || this.pacemaker.hasPendingWork || this.sightings.hasUnordered;
@@ -530,6 +534,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
       this.inclusion.offerAgain();
       if (complaint !== undefined) state.out.broadcast(complaint);
     }
+
     this.scheduleWake();
   }
 

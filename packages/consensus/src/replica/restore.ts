@@ -90,6 +90,7 @@ export class WalRecovery {
   start({ checkpoint, records }: StartingPoint): void {
     const { state, lanes } = this.context;
     if (checkpoint !== undefined) this.adoptCheckpoint(checkpoint);
+
     const bodies: TransactionRecord[] = [];
     for (const record of records) {
       state.out.journal.append(record);
@@ -101,9 +102,11 @@ export class WalRecovery {
       bodies.push(transaction);
     }
     if (checkpoint !== undefined) this.restoreCarriers(checkpoint.data.order.lanes);
+
     this.deferred = records.filter((record) => record.kind !== "body");
     this.apply();
     if (this.ownBatch !== undefined) this.resume(this.ownBatch);
+
     this.bodies = bodies;
     this.sightRecoveredBodies();
     lanes.version++;

@@ -68,12 +68,12 @@ export class Epochs {
     this.record(ends.map((it, i) => ({ ...it, changesSet: !isSameSet(keysBefore(i), it.validators) })));
   }
 
+  /** Appends epoch ends, and keeps only the most recent ones and the most recent changes of the validator set. */
   private record(added: readonly EpochEnd[]): void {
     const ends = [...this.ends, ...added];
     const recent = ends.length - RECENT_ENDS_MAX;
-    const firstChange = ends.filter((it) => it.changesSet).length - SET_CHANGES_MAX;
-    let changes = 0;
-    this.ends = ends.filter((it, i) => i >= recent || (it.changesSet && changes++ >= firstChange));
+    const keptChanges = new Set(ends.filter((it) => it.changesSet).slice(-SET_CHANGES_MAX));
+    this.ends = ends.filter((it, i) => i >= recent || keptChanges.has(it));
   }
 
   /** Starts the next epoch if the current one has ended, and returns whether it did. */
@@ -85,15 +85,18 @@ export class Epochs {
     // Y-1: after starting from a checkpoint, the execution result may still be pending.
     if (executed === undefined) return false;
     assert(state.delivered.height <= epochEnd, "E-1: no block may be delivered after the end of its epoch");
+
     const keys = executed.nextValidators ?? committee.keys;
     const end = { finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) };
     this.record([end]);
+
     for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
     // S-5: only on-chain evidence stops a lane from counting. Local evidence differs between replicas.
     for (const key of executed.suspended) {
       const lane = lanes.get(key);
       if (lane !== undefined) lane.dead = true;
     }
+
     state.startEpoch(keys, executed.nextSettings);
     if (end.changesSet) state.validatorsSince = state.committee.epoch;
     return true;

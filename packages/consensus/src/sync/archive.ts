@@ -124,17 +124,21 @@ export class Archive {
   release(): readonly Txid[] {
     const { delivered, params, table, out } = this.context.state;
     this.prune();
+
     let released: Txid[] = [];
     for (const [height, txids] of this.expired) {
       if (height > delivered.height - params.retainedHeights) break;
       released = released.concat(txids.filter((txid) => table.find(txid)?.metadata === undefined));
       this.expired.delete(height);
     }
+
     const needed: Txid[] = [];
     for (const { txid, isCovered, orderedAt } of table.takeForgotten()) {
-      (isCovered && orderedAt === undefined ? needed : released).push(txid);
+      if (isCovered && orderedAt === undefined) needed.push(txid);
+      else released.push(txid);
     }
     if (needed.length === 0) return released;
+
     out.push({ kind: "archiveBodies", height: delivered.height, txids: needed });
     this.expired.set(delivered.height, needed.concat(this.expired.get(delivered.height) ?? []));
     return released;

@@ -93,15 +93,18 @@ export class Checkpoints {
     const { state, lanes } = this.context;
     const { height, digest, blockHash } = state.delivered;
     this.maker.prepare(order.completeChunks);
+
     if (!this.isDue(cut, bytes)) {
       this.coveredBytes += bytes;
       this.transactions += transactions;
       return;
     }
+
     this.coveredBytes = 0;
     this.transactions = 0;
     this.horizon = cut.horizon;
     this.version = state.settings.version;
+
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
     const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));

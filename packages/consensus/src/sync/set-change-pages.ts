@@ -36,10 +36,15 @@ export class SetChangePages {
   nextRequest(): Epoch {
     const { knownEpoch } = this;
     const next = this.ends.find((it) => it > this.requested);
-    if (next === undefined && this.ends.length > 0 && ++this.retries > RETRIES_MAX) {
+    const isPastLastPage = next === undefined && this.ends.length > 0;
+    if (isPastLastPage) this.retries++;
+
+    if (isPastLastPage && this.retries > RETRIES_MAX) {
       this.retries = 0;
       this.requested = this.state.committee.epoch;
-    } else this.requested = next ?? knownEpoch;
+    } else {
+      this.requested = next ?? knownEpoch;
+    }
     return this.requested;
   }
 

@@ -208,7 +208,9 @@ export class SnapshotFetch {
 
   private nextPeer(): PeerKey | undefined {
     const { others } = this;
-    return others[this.turn++ % Math.max(others.length, 1)];
+    const peer = others[this.turn % Math.max(others.length, 1)];
+    this.turn++;
+    return peer;
   }
 
   onSetChanges({ knownEpoch, changes }: MessageOf<"setChanges">): void {
@@ -251,10 +253,15 @@ export class SnapshotFetch {
     else if (isFirst && !this.isObsolete(offers)) this.requestOffers(offers);
   }
 
+  /**
+   * Starts to download the newest offer, and reuses matching chunks of an earlier attempt. The other peers that
+   * made an offer become fallbacks.
+   */
   private startDownload({ peers, newest: { from, message, changes } }: Offers): void {
     const { state } = this;
     this.offers = undefined;
     const fallbacks = [...peers.values()].filter((it) => !equalBytes(it, from));
+
     const digests = chunkDigests(message.manifest);
     const chunks = new Map<string, PackedChunk>();
     const missing = new Set<number>();
@@ -265,6 +272,7 @@ export class SnapshotFetch {
       else chunks.set(key, known);
     });
     this.leftover = new Map();
+
     const requested = new Set<number>();
     const initial = { response: message, changes, digests, chunks, missing, requested };
     this.download = { ...initial, peer: from, fallbacks, requestedAt: state.now, failures: 0 };
@@ -309,6 +317,7 @@ export class SnapshotFetch {
       return;
     }
     if (bytesToKey(from) !== bytesToKey(download.peer)) return;
+
     const digest = download.digests[index];
     const chunk = PackedChunk.of(entries);
     if (digest === undefined || !equalBytes(digest, chunk.digest(state.chain))) {
@@ -316,6 +325,7 @@ export class SnapshotFetch {
       this.switchPeer(download);
       return;
     }
+
     download.chunks.set(bytesToKey(digest), chunk);
     download.missing.delete(index);
     download.requested.delete(index);

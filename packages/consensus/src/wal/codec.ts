@@ -109,6 +109,10 @@ export interface EncodedWalRecord {
 
 export type WalErrorCode = "WAL_RECORD_INVALID" | "WAL_CHUNK_MISSING" | "WAL_CHUNK_INVALID";
 
+/**
+ * Converts WAL records to bytes and back. A checkpoint becomes a header followed by the records that it retains.
+ * Its chunks are stored separately, and the header refers to them by digest.
+ */
 export class WalCodec {
   private readonly chain: Chain;
 
@@ -151,7 +155,8 @@ export class WalCodec {
       const stored = decode(storedRecord, bytes);
       if (isRejection(stored)) return reject("WAL_RECORD_INVALID", { at: records.length, code: stored.code });
       if (stored.kind !== "checkpoint") {
-        (retainedLeft > 0 ? retained : records).push(stored);
+        if (retainedLeft > 0) retained.push(stored);
+        else records.push(stored);
         retainedLeft = Math.max(0, retainedLeft - 1);
         continue;
       }

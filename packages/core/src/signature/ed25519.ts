@@ -1,11 +1,12 @@
-import { byteAt } from "../util/bytes.ts";
-import { curveConstant, ED25519_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
-
 /**
  * Checks on Ed25519 keys and signatures that need no curve arithmetic. They run before every verification and
  * do not allocate. A signature is a point R followed by a scalar S. A point is encoded as its y coordinate
  * plus the sign bit of x. The encoding is *canonical* if y is below the field prime p.
  */
+
+import { byteAt } from "../util/bytes.ts";
+import { curveConstant, ED25519_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
+
 const TOP = SCALAR_BYTES - 1;
 
 /** L, the prime order of the base point, little-endian. */

@@ -1,10 +1,11 @@
-import { byteAt } from "../util/bytes.ts";
-import { curveConstant, P256_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
-
 /**
  * Checks on P-256 keys and signatures that need no curve arithmetic. A signature is a pair of numbers (r, s).
  * Its s is called *high* if it is above half the group order n, and *low* otherwise.
  */
+
+import { byteAt } from "../util/bytes.ts";
+import { curveConstant, P256_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
+
 const COMPRESSED_EVEN = 2;
 const COMPRESSED_ODD = 3;
 

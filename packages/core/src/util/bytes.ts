@@ -1,9 +1,10 @@
-import { assert } from "./errors.ts";
-
 /**
  * Byte, hex and UTF-8 helpers. They avoid Buffer and TextEncoder so that the same code runs in Node, workers
  * and browsers.
  */
+
+import { assert } from "./errors.ts";
+
 const HEX_DIGITS = "0123456789abcdef";
 const HEX_PAIRS: readonly string[] = Array.from(
   { length: 256 },

@@ -1,9 +1,5 @@
 import { assert } from "./errors.ts";
 
-/**
- * A deterministic random number generator (xoshiro128**, seeded by splitmix32) for simulations, tests and
- * load generation. It is not cryptographically secure: never use it for keys.
- */
 const GOLDEN = 0x9e37_79b9;
 
 /** One step of splitmix32, a bijection on 32-bit integers. */
@@ -32,6 +28,10 @@ function itemAt<T>(items: readonly T[], index: number): T {
 
 const U32_END = 0x1_0000_0000;
 
+/**
+ * A deterministic random number generator (xoshiro128**, seeded by splitmix32) for simulations, tests and
+ * load generation. It is not cryptographically secure: never use it for keys.
+ */
 export class Prng {
   private a = 0;
   private b = 0;

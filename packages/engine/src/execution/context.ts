@@ -149,8 +149,8 @@ export class RunContext implements Context {
   /** I-32: a permit applies only to its own operation, so each one's effects are derived separately. */
   endOperation(): void {
     if (this.goodsReports.length === 0) return;
-    for (const it of unpermittedEffects(this, this.goodsReports)) {
-      this.staffEffects.push({ ...it, kind: "goods" });
+    for (const effect of unpermittedEffects(this, this.goodsReports)) {
+      this.staffEffects.push({ ...effect, kind: "goods" });
     }
   }
 

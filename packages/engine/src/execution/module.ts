@@ -189,7 +189,7 @@ export interface Context {
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
   operationOf(number: number): Operation | undefined;
   parameterNameOf(number: number): ParameterName | undefined;
-  /** Undefined for a required domain. */
+  /** Looks up an optional domain by name. Returns undefined for a required domain. */
   optionalDomain(name: string): Domain | undefined;
   /** The handlers of all modules. Use them through `Hook.call`. */
   readonly hookHandlers: readonly HookHandler[];

@@ -122,11 +122,11 @@ export class Runner {
     const { context } = this.deps;
     this.work = new BlockWork();
     this.dryRunWork = new BlockWork();
-    for (const it of [context, this.collector.context]) {
-      it.height = height;
-      it.epoch = epoch;
-      it.blockHash = blockHash;
-      it.faults = [];
+    for (const target of [context, this.collector.context]) {
+      target.height = height;
+      target.epoch = epoch;
+      target.blockHash = blockHash;
+      target.faults = [];
     }
   }
 

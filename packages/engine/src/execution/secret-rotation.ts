@@ -38,14 +38,20 @@ export function wasSecretUsed(state: StateView, digest: Digest): boolean {
   return state.get(secretRotations, SINGLETON_KEY)?.some((it) => equalBytes(it.digest, digest)) ?? false;
 }
 
-/** Undefined if the node lacks that secret. Without a digest, the secret is that of the genesis. */
+/**
+ * Finds the ledger secret with this digest, or that of the genesis if there is no digest. Returns undefined if the
+ * node lacks the secret.
+ */
 export function saltSourceOf(chain: SecretHolder, digest: Digest | undefined): SaltSource | undefined {
   if (digest === undefined) return chain;
   const secret = chain.laterSecrets?.findLast((it) => equalBytes(laterSecretDigest(chain, it), digest));
   return secret && { chainId: chain.chainId, hasher: chain.hasher, secret };
 }
 
-/** Undefined if the node lacks the secret. `state` must be that of the previous height, or a later one. */
+/**
+ * Finds the ledger secret that is in force at this height, or undefined if the node lacks it. `state` must be that
+ * of the previous height, or a later one.
+ */
 export function saltSourceAt(chain: SecretHolder, state: StateView, height: number): SaltSource | undefined {
   return saltSourceOf(chain, rotationAt(state, height)?.digest);
 }

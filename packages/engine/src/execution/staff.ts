@@ -190,19 +190,21 @@ export function useGrants(
   const { grants = [], grantsUsed } = staff;
   const counted = effects.filter((it) => !hasOutrightGrant(staff, it.effect));
   if (counted.length === 0) return {};
+
   const day = Nanos.of(now - (now % DAY));
   const earlier = grantsUsed?.since === day ? grantsUsed.totals : [];
   const accounts = grants.flatMap(({ effect, daily }) => {
     const used = earlier.find((it) => it.effect === effect && it.unit === daily?.unit)?.quantity;
     return daily ? [{ effect, unit: daily.unit, max: daily.quantity, quantity: used ?? Quantity.of(0) }] : [];
   });
-  for (const it of counted) {
-    const account = accounts.find(({ effect, unit }) => effect === it.effect && unit === it.size?.unit);
-    if (account === undefined || it.size === undefined || it.size.quantity > account.max - account.quantity) {
-      return { ungranted: it };
-    }
-    account.quantity = Quantity.of(account.quantity + it.size.quantity);
+
+  for (const use of counted) {
+    const account = accounts.find(({ effect, unit }) => effect === use.effect && unit === use.size?.unit);
+    if (account === undefined || use.size === undefined) return { ungranted: use };
+    if (use.size.quantity > account.max - account.quantity) return { ungranted: use };
+    account.quantity = Quantity.of(account.quantity + use.size.quantity);
   }
+
   const totals = accounts.map(({ effect, quantity, unit }) => ({ effect, quantity, unit }));
   return { grantsUsed: { since: day, totals } };
 }

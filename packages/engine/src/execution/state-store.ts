@@ -307,8 +307,12 @@ export class StateStore {
     if (written === undefined) return [];
     const { lastSave, commitment } = this;
     const mayDefer = lastSave?.keying === commitment.keying;
-    const record = mayDefer ? CHANGED_KEYS[lastSave.laterFlushes++] : undefined;
-    if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(this.catalog, batch)) }];
+    if (mayDefer) {
+      const record = CHANGED_KEYS[lastSave.laterFlushes];
+      lastSave.laterFlushes++;
+      if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(this.catalog, batch)) }];
+    }
+
     const removals = CHANGED_KEYS.map((key) => ({ key, value: undefined }));
     return [this.saveTree(decodeStored(stateHead, written, "the state head")), ...removals];
   }

@@ -40,10 +40,12 @@ export function initialStateOf(
   if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
   const verified = verifyGenesis(ports, genesis);
   if (isRejection(verified)) return verified;
+
   const isEarlierVersion = genesis.body.ledgerVersion < LEDGER_VERSION;
   const start = { ...verified, isEarlierVersion, settings: genesisSettingsOf(genesis.body) };
   // Its parameters and domains were checked by the release that founded the chain, and may no longer exist.
   if (isEarlierVersion) return { ...start, writes: [] };
+
   if (!hasValidParameters(catalog, genesis.body)) return reject("GENESIS_PARAMETER");
   const detail = findDomainDefect(genesis.body.domains, registry.optionalDomains);
   if (detail !== undefined) return reject("GENESIS_DOMAIN", { detail });

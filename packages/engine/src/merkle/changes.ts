@@ -2,16 +2,16 @@ import { assert, byteAt, compareBytes, DIGEST_BYTES } from "@touchmark/core";
 import { type KeyHash, LEAF_BYTES, type ValueHash } from "./digest.ts";
 import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
-/**
- * A reusable, unordered list of leaf changes. It is stored in typed arrays, because allocating an object per
- * change would cost more than hashing it.
- */
 const CHANGES_MAX = 0x100_0000;
 
 const INITIAL_CAPACITY = 1_024;
 /** For a leaf whose entry is never read through the tree. */
 export const NO_KEY: Uint8Array = new Uint8Array();
 
+/**
+ * A reusable, unordered list of leaf changes. It is stored in typed arrays, because allocating an object per
+ * change would cost more than hashing it.
+ */
 export class ChangeList {
   /** One row per change: the key hash, then the value hash. Rows beyond `length` are stale. */
   rows: Uint8Array<ArrayBuffer> = new Uint8Array(INITIAL_CAPACITY * LEAF_BYTES);

@@ -1,3 +1,11 @@
+/**
+ * T-9: a chunk is a part of a snapshot that can be verified on its own. It holds all leaves whose key hashes
+ * share a prefix. They form a complete subtree, so one Merkle path proves that none is missing.
+ *
+ * Chunks can have different depths. A sequence covers the whole tree if each chunk starts where the previous
+ * one ends.
+ */
+
 import {
   type Brand,
   binary,
@@ -30,13 +38,6 @@ import { PairBatch } from "./pair-batch.ts";
 import { computeRoot, lastSibling, pathFields, validatePath } from "./proof.ts";
 import { BYTES_PER_ROW, Nodes, ROOT_SLOT, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
-/**
- * T-9: a chunk is a part of a snapshot that can be verified on its own. It holds all leaves whose key hashes
- * share a prefix. They form a complete subtree, so one Merkle path proves that none is missing.
- *
- * Chunks can have different depths. A sequence covers the whole tree if each chunk starts where the previous
- * one ends.
- */
 export const CHUNK_LEAVES_MAX = 65_536;
 
 /** The first `depth` bits of a key hash, zero-padded to a whole byte. */
@@ -168,11 +169,13 @@ export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Resu
   if (isRejection(siblingDepth) || !isPrefix(proof) || siblingDepth > proof.depth) {
     return reject("CHUNK_FORM", { depth: proof.depth });
   }
+
   const result = validateLeaves(proof, leaves);
   if (isRejection(result)) return result;
   if (isCollapsed(proof, siblingDepth, leaves.length)) {
     return reject("CHUNK_COLLAPSED", { depth: proof.depth });
   }
+
   const digest = subtreeDigest(hasher, leaves, proof.depth);
   const matchesRoot = equalBytes(computeRoot(hasher, proof.bits, proof.depth, digest, proof), root);
   if (!matchesRoot) return reject("CHUNK_ROOT", { leaves: leaves.length });

@@ -116,15 +116,18 @@ export class EntryHasher {
     const valueInputs = this.#valueInputs;
     const digests = this.#digests;
     const valueAt = (i: number) => (first + i) * WORDS_PER_ROW + WORDS_PER_DIGEST;
+
     this.#hashRows(rows, first, count);
     for (let i = 0; i < count; i++) {
       copyDigest(saltInputs, i * WORDS_PER_ROW + WORDS_PER_DIGEST, digests, i * WORDS_PER_DIGEST);
     }
+
     this.#hashRows(saltInputs, 0, count);
     for (let i = 0; i < count; i++) {
       copyDigest(valueInputs, i * WORDS_PER_ROW, digests, i * WORDS_PER_DIGEST);
       copyDigest(valueInputs, i * WORDS_PER_ROW + WORDS_PER_DIGEST, rows, valueAt(i));
     }
+
     this.#hashRows(valueInputs, 0, count);
     for (let i = 0; i < count; i++) copyDigest(rows, valueAt(i), digests, i * WORDS_PER_DIGEST);
   }

@@ -161,6 +161,7 @@ export class PageCodec {
     const at = this.#at;
     const tag = page[at] ?? EMPTY;
     this.#at += itemWords(tag);
+
     let height = 0;
     if (tag < NODE) {
       nodes.refs[slot] = toLeafRef(this.#leaves.decode(page, at));
@@ -176,6 +177,7 @@ export class PageCodec {
       nodes.refs[slot] = 0;
       clearDigest(nodes.words, slot * WORDS_PER_DIGEST);
     }
+
     if (height === this.#unhashed.length) this.#unhashed.push([]);
     if (tag <= NODE) this.#unhashed[height]?.push(slot);
     return height;
@@ -233,6 +235,7 @@ export class PageCodec {
     const { refs, addresses, words } = this.#nodes;
     const buffer = this.#buffer;
     if ((refs[slot] ?? 0) <= 0) return this.#encodeWhole(slot, at);
+
     if (addresses[slot] === 0) {
       const isSmall = this.#isSmall(slot);
       const startsPage =
@@ -240,6 +243,7 @@ export class PageCodec {
       if (!startsPage) return this.#encodeTop(slot, depth, start, at);
       this.store(slot, depth, at, isSmall);
     }
+
     const address = addresses[slot] ?? 0;
     buffer[start] = (buffer[start] ?? 0) + 1;
     buffer[at] = LINK;

@@ -7,7 +7,10 @@ export interface PageStore {
   readonly end: number;
   /** Copies the page, and returns its address. */
   append(page: Uint32Array): number;
-  /** Undefined if the page is missing or fails its checksum. The next read may overwrite the result. */
+  /**
+   * Returns the page at this address, or undefined if it is missing or fails its checksum. The next read may
+   * overwrite the result.
+   */
   read(address: number): Uint32Array | undefined;
   /** Allows the deletion of earlier pages, unless they are retained. */
   releaseBefore(address: number): void;

@@ -219,6 +219,7 @@ export class Pager {
   #compact(slot: number, start: number, width: number): boolean {
     const end = start + width;
     if (width > 0 && (end <= this.#compactionCursor || this.#compactionDue <= 0)) return false;
+
     const nodes = this.#nodes;
     const current = nodes.addresses[slot] ?? 0;
     let isMoved = current !== 0 && current < this.#passStart;
@@ -227,6 +228,7 @@ export class Pager {
       if (hasLinks(page)) this.#load(slot, page);
       else if (isMoved) nodes.addresses[slot] = this.#paging.pages.append(page);
     }
+
     const row = nodes.refs[slot] ?? 0;
     const hasChildren = row > 0 && row !== ON_DISK;
     if (hasChildren) {
@@ -234,6 +236,7 @@ export class Pager {
       if (this.#compact(2 * row, start, half)) isMoved = true;
       if (this.#compact(2 * row + 1, start + half, half)) isMoved = true;
     }
+
     if (isMoved && row !== ON_DISK) nodes.addresses[slot] = 0;
     if (!hasChildren || width === 1) this.#compactionCursor = end;
     if (current !== 0 && end <= this.#compactionCursor) this.#compactionDue--;

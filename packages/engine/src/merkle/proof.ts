@@ -203,8 +203,10 @@ export function verifyProof(
   if (proof.kind === "unproven" || proof.kind === "unlisted") {
     return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   }
+
   const depth = validatePath(proof);
   if (isRejection(depth)) return depth;
+
   const keyHash =
     proof.kind === "blinded" ? blindedKeyHashOf(hasher, proof.blinding, key) : keyHashOf(hasher, key);
   const end = terminalDigest(hasher, keyHash, claim, proof, depth);
@@ -212,6 +214,7 @@ export function verifyProof(
   if (!equalBytes(computeRoot(hasher, keyHash, depth, end, proof), root)) {
     return reject("PROOF_ROOT", { depth });
   }
+
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the brand
   return claim as ProvenClaim;
 }

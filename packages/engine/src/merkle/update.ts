@@ -202,11 +202,13 @@ export class Updater {
     clearDigest(words, at + WORDS_PER_DIGEST);
     refs[2 * row] = 0;
     refs[2 * row + 1] = 0;
+
     if (ref < 0) {
       const below = 2 * row + bitAt(this.#leaves.bytes, depth, toLeafRow(ref) * BYTES_PER_ROW);
       refs[below] = ref;
       copyDigest(words, below * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST);
     }
+
     refs[slot] = row;
     return row;
   }

@@ -108,11 +108,13 @@ function parametersOf(
   const all = [...entries.map(([name, it]) => [name, it.number] as const), ...retired];
   const names = all.map(([name]) => name);
   const numbers = all.map(([, number]) => number);
+
   assertUnique("parameter name", names);
   assertUnique("parameter number", numbers, names);
   for (const [name, { defaultValue, min, max }] of entries) {
     assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
   }
+
   const byName = new Map(entries);
   return {
     retiredParameters: retired,

@@ -476,13 +476,16 @@ export function currentDelegation(
 ): Delegation | undefined {
   const delegation = state.get(delegations, { from, to });
   if (delegation?.staff === undefined) return delegation;
+
   const { staff, until } = delegation;
   if (staff.generation !== state.get(participants, from)?.staffGeneration) return undefined;
   if (staff.appointedBy === undefined) return delegation;
+
   const administrator = state.get(delegations, { from, to: staff.appointedBy.administrator });
   if (administrator?.staff?.administers === undefined) return undefined;
   const bounds = administrator.staff.administers;
   if (!equalBytes(bounds.term, staff.appointedBy.term)) return undefined;
+
   return {
     ...delegation,
     until: until < administrator.until ? until : administrator.until,

@@ -151,13 +151,16 @@ export class SnapshotImport {
     if (isRejection(chunk)) return reject("CHUNK_MALFORMED", { code: chunk.code });
     // T-19: no entry is in keyspace 0, but such a key can have the hash of a blinded key, and so match the root.
     if (chunk.leaves.some(({ key }) => numberOfKey(key) === 0)) return reject("CHUNK_MALFORMED");
+
     const salts = saltSourceOf(this.chain, chunk.secret);
     if (salts === undefined) return reject("CHUNK_SECRET");
     const name = chunk.secret && bytesToHex(chunk.secret);
     const hasher = this.hashers.get(name) ?? new EntryHasher(salts);
     this.hashers.set(name, hasher);
+
     const rejection = this.verify(chunk, hasher);
     if (rejection !== undefined) return rejection;
+
     const { tree } = this;
     tree?.update(this.changes);
     const treeWrites = tree === undefined ? [] : [savedTreeWrite({ tree: tree.save(), next: undefined })];

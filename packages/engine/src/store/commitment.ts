@@ -82,7 +82,10 @@ export class TreeCommitment implements Commitment {
     this.tree = tree;
   }
 
-  /** Undefined if the root page is unusable. A saved second tree is kept only if it is for `nextKeying`. */
+  /**
+   * Reopens a saved commitment, or returns undefined if its root page is unusable. A saved second tree is kept
+   * only if it is for `nextKeying`.
+   */
   static open(
     keying: TreeKeying,
     paging: Paging,

@@ -1,15 +1,6 @@
 import { assert, copyBytes, encodeTo, type Schema, Writer } from "@touchmark/core";
 import { BLINDED_MARKER } from "../merkle/digest.ts";
 
-/**
- * A hash table that maps byte keys to consecutive indexes, so that values can live in plain arrays.
- *
- * State lookups are dominated by cache misses. A `Map<string, T>` takes about five per lookup and allocates a
- * string for each key. This table takes two (the bucket and the key's row) and allocates nothing.
- *
- * Senders choose keys, so the hash (HalfSipHash-1-3 mixing) is seeded with a secret to prevent hash flooding.
- * The secret does not affect results.
- */
 const INITIAL_BUCKETS = 8;
 const INITIAL_WORDS = 64;
 const BYTES_PER_WORD = 4;
@@ -90,6 +81,15 @@ export function hashWords(words: Uint32Array, length: number, secret: HashSecret
   return (v1 ^ v3) >>> 0;
 }
 
+/**
+ * A hash table that maps byte keys to consecutive indexes, so that values can live in plain arrays.
+ *
+ * State lookups are dominated by cache misses. A `Map<string, T>` takes about five per lookup and allocates a
+ * string for each key. This table takes two (the bucket and the key's row) and allocates nothing.
+ *
+ * Senders choose keys, so the hash (HalfSipHash-1-3 mixing) is seeded with a secret to prevent hash flooding.
+ * The secret does not affect results.
+ */
 export class KeyTable {
   /** Two words per bucket: the hash and the row offset. Offsets start at 1, so 0 marks an empty bucket. */
   #buckets = new Uint32Array(2 * INITIAL_BUCKETS);

@@ -6,16 +6,6 @@ import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
 import { UndoLog } from "./undo-log.ts";
 
-/**
- * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
- * transactions.
- *
- * An entry is decoded on first read and encoded when its size is needed or the block ends. Values are
- * immutable, so the journal only has to remember the previous object.
- *
- * L-12: the cache never affects results. Every write loads the entry first, so a block produces the same
- * writes regardless of what was cached.
- */
 interface UndoRecord {
   readonly table: Table;
   readonly index: number;
@@ -71,6 +61,16 @@ function entryBytes({ space, entries }: Table, index: number, record: CachedReco
 /** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
 export const DEFAULT_CACHE_SIZE = 50_000;
 
+/**
+ * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
+ * transactions.
+ *
+ * An entry is decoded on first read and encoded when its size is needed or the block ends. Values are
+ * immutable, so the journal only has to remember the previous object.
+ *
+ * L-12: the cache never affects results. Every write loads the entry first, so a block produces the same
+ * writes regardless of what was cached.
+ */
 export class Overlay implements StateView {
   private readonly reader: Pick<Reader, "get">;
   private readonly cacheSize: number;
@@ -151,7 +151,10 @@ export class Overlay implements StateView {
       const current = must(record, "a journal entry");
       const { table, index, before, written, previous } = current;
       if (isCounted(table.space.number)) {
-        if (written !== undefined && !replaced.delete(written)) growth += entryBytes(table, index, written);
+        if (written !== undefined) {
+          const wasReplaced = replaced.delete(written);
+          if (!wasReplaced) growth += entryBytes(table, index, written);
+        }
         if (before !== undefined) replaced.set(before, current);
       }
       record = previous;

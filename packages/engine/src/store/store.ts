@@ -48,6 +48,7 @@ export interface SnapshotStore extends Store {
   pin(): PinnedReader;
 }
 
+/** A store that keeps all entries in a map. Pinning it makes a copy. */
 export class MemoryStore implements SnapshotStore, PinnedReader {
   protected readonly values = new Map<string, Uint8Array>();
 

@@ -5,7 +5,10 @@
 export class UndoLog {
   private steps: (() => void)[] | undefined;
 
-  /** Undefined unless the log is recording, so `log.recorder?.push(...)` costs other blocks nothing. */
+  /**
+   * The list that collects undo steps. It is undefined unless the log is recording, so `log.recorder?.push(...)`
+   * costs other blocks nothing.
+   */
   get recorder(): { push(step: () => void): void } | undefined {
     return this.steps;
   }

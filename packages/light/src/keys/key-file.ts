@@ -122,7 +122,7 @@ export async function sealSecret(
   return { ...settings, box: bytesToHex(new Uint8Array(box)) };
 }
 
-/** Undefined if the passphrase or the context is wrong. */
+/** Decrypts a sealed secret. Returns undefined if the passphrase or the context is wrong. */
 export async function unsealSecret(
   secret: SealedSecret,
   context: string,
@@ -194,7 +194,7 @@ function isKeyFile(value: unknown): value is KeyFile {
   );
 }
 
-/** Undefined unless the text is a valid key file. */
+/** Parses and validates the JSON of a key file. Returns undefined if it is invalid. */
 export function parseKeyFile(text: string): KeyFile | undefined {
   try {
     const parsed: unknown = JSON.parse(text);

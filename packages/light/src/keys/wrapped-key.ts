@@ -52,7 +52,10 @@ export async function wrapKey(secret: SecretKey, credential: string, prf: Uint8A
   return { ...header, box: new Uint8Array(box) };
 }
 
-/** Undefined if another passkey wrapped the key, or if any field was changed. */
+/**
+ * Decrypts the key with a passkey's PRF output. Returns undefined if another passkey wrapped the key, or if any
+ * field was changed.
+ */
 export async function unwrapKey(wrapped: WrappedKey, prf: Uint8Array): Promise<SecretKey | undefined> {
   const { key, algorithm } = await cipherOf(prf, wrapped);
   const plain = await crypto.subtle

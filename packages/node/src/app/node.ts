@@ -326,9 +326,8 @@ export class TouchmarkNode {
       metrics,
       now: Date.now,
     });
-    for (const it of [this.clocks, this.peerManager, mempool, rateLimiter, loop, follower, transport]) {
-      lifecycle.add(it);
-    }
+    const closables = [this.clocks, this.peerManager, mempool, rateLimiter, loop, follower, transport];
+    for (const closable of closables) lifecycle.add(closable);
 
     this.membership = new Membership({
       executor,
@@ -603,6 +602,7 @@ export class TouchmarkNode {
     const { follower } = this.protocol;
     const status = this.status();
     const labelsOf = (key: Uint8Array) => ({ validator: shortKey(key), name: this.liveness.nameOf(key) });
+
     const sample = {
       ...clocks.report,
       lanes: clocks.fresh,
@@ -610,14 +610,17 @@ export class TouchmarkNode {
       time: this.clock.now(),
     };
     metrics.updateClocks(sample, labelsOf);
+
     metrics.updateLiveness(status.liveness, this.paramsInForce.idleInterval, labelsOf);
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
+
     const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, executor.reader.view, it) === undefined;
     metrics.updateVersions(executor.reader.view, canRun, labelsOf);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
+
     return metrics.toText();
   }
 

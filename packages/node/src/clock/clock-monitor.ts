@@ -248,7 +248,11 @@ export class ClockMonitor {
 
   async check(): Promise<void> {
     this.checkFault();
-    if (this.checkCount++ % CHECKS_PER_CHRONY_QUERY === 0) this.tracking = await this.options.tracking();
+
+    const isQueryDue = this.checkCount % CHECKS_PER_CHRONY_QUERY === 0;
+    this.checkCount++;
+    if (isQueryDue) this.tracking = await this.options.tracking();
+
     const { tracking, lanes } = this;
     if (tracking?.isSynchronised === false) this.warn("system clock is not synchronised (chrony)", {});
     else if (tracking !== undefined && tracking.uncertainty > UNCERTAINTY_WARNING_SECONDS) {

@@ -156,7 +156,11 @@ export class NodeClock implements Clock {
     return abs(this.steps) >= JUMP_MIN;
   }
 
-  /** Corrects this clock against the wall clock. Busy-waits for the next millisecond boundary. */
+  /**
+   * Corrects this clock against the wall clock. A large difference is a step of the wall clock, which is reported
+   * and not followed. Time that the host slept is added at once, and a small difference is slewed away. Busy-waits
+   * for the next millisecond boundary.
+   */
   check(): void {
     const { sources } = this;
     const slept = this.detectSuspension();
@@ -164,9 +168,11 @@ export class NodeClock implements Clock {
     const monotonic = sources.monotonic();
     const offset = this.offsetAt(monotonic);
     const lag = (edge ?? coarseWallOffset(sources)) - this.ignored - offset;
+
     this.offset = offset;
     this.checkedAt = monotonic;
     this.slewRate = 0;
+
     // Only the wall clock advanced while the host slept. That difference is not a step, so subtract it.
     const step = lag - slept;
     if (abs(step) >= JUMP_MIN) {
@@ -174,8 +180,9 @@ export class NodeClock implements Clock {
       this.ignored += step;
       this.steps += step;
       this.listener.jumped(step);
-    } else if (slept > 0n) this.offset += lag;
-    else if (edge !== undefined && abs(lag) >= GAP_MIN) {
+    } else if (slept > 0n) {
+      this.offset += lag;
+    } else if (edge !== undefined && abs(lag) >= GAP_MIN) {
       this.gap = Number(lag);
       const rate = this.gap / (CHECK_EVERY_MS * Number(MILLISECOND));
       this.slewRate = Math.max(-SLEW_MAX, Math.min(SLEW_MAX, rate));

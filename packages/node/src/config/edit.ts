@@ -20,15 +20,18 @@ import { SETTING_NAMES, SETTINGS, type SettingName } from "./settings.ts";
 function withSetting(text: string, name: SettingName, value: string): string {
   const [section, key] = name.includes(".") ? name.split(".") : [undefined, name];
   const assignment = `${key} = ${tomlValue(SETTINGS[name].kind, value)}`;
+
   const lines = text.split("\n");
   const header = lines.findIndex((it) => new RegExp(`^\\s*\\[\\s*${section}\\s*\\]`).test(it));
   if (section !== undefined && header < 0) return `${text}\n[${section}]\n${assignment}\n`;
+
   const start = header + 1;
   const next = lines.findIndex((it, at) => at >= start && /^\s*\[/.test(it));
   const find = (prefix: string) =>
     lines.findIndex(
       (it, at) => at >= start && (next < 0 || at < next) && new RegExp(`^\\s*${prefix}${key}\\s*=`).test(it),
     );
+
   // Replace the setting, or else its commented default.
   const old = [find(""), find("#\\s*")].find((it) => it >= 0);
   return lines.toSpliced(old ?? start, old === undefined ? 0 : 1, assignment).join("\n");

@@ -7,7 +7,10 @@ import { writePrivateFile } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { homePaths, toHomeError } from "./home.ts";
 
-/** Undefined if no program has executed a block for this home. The version of its genesis then applies. */
+/**
+ * Reads the ledger version that the home records. Returns undefined if no program has executed a block for this
+ * home. The version of its genesis then applies.
+ */
 export function readHomeVersion(home: string): number | undefined {
   const path = homePaths(home).ledgerVersion;
   let text: string;

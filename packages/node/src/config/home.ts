@@ -386,8 +386,8 @@ export async function openHome(ledger: Ledger, home: string, options: OpenHomeOp
   // N-590: The two key derivations run in parallel, so the second does not delay the start.
   const decrypting = readEncryptionKeys(paths.encryptionKeys, passphrase);
   decrypting.catch(() => undefined);
-  const validatorKey =
-    (await signerEndpointOf(home, config)) ?? (await openSigner(paths.validatorKey, passphrase));
+  const remoteSigner = await signerEndpointOf(home, config);
+  const validatorKey = remoteSigner ?? (await openSigner(paths.validatorKey, passphrase));
   const encryptionKeys = await decrypting;
   return { paths, config, genesis, secrets, nodeKey, encryptionKeys, validatorKey, tls };
 }

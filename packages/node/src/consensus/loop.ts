@@ -172,7 +172,7 @@ export class ConsensusLoop {
     return this.running;
   }
 
-  /** Undefined unless the replica runs and reports its view. */
+  /** The replica's report on its view and leader. Undefined if it is not running or makes no such report. */
   get leadership() {
     return this.running ? this.replica.leadership?.() : undefined;
   }
@@ -519,8 +519,8 @@ export class ConsensusLoop {
     }
     if (record.kind !== "checkpoint") return;
     // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
-    for (const it of record.checkpoint.retained) {
-      const bytes = it.kind === "body" ? mempool.bodyOf(it.transaction.txid) : undefined;
+    for (const retained of record.checkpoint.retained) {
+      const bytes = retained.kind === "body" ? mempool.bodyOf(retained.transaction.txid) : undefined;
       if (bytes !== undefined) wal.storeBody(bytes);
     }
     const { height } = record.checkpoint.finality;
@@ -549,12 +549,15 @@ export class ConsensusLoop {
   private deliver(block: Block): void {
     const { wal, executor, listener } = this.options;
     wal.storeChunks(this.replica.completeChunks?.() ?? []);
+
     const isNew = block.height > this.executedHeight;
     const prepared = this.prepared.get(block.height);
     const isPrepared = prepared !== undefined && equalBytes(prepared, block.digest);
     for (const height of this.prepared.keys()) if (height <= block.height) this.prepared.delete(height);
+
     // N-396: the replica persists only the cuts that it votes for, but a restart must find every delivered one.
     if (isNew && !isPrepared) wal.append({ kind: "cut", epoch: block.epoch, cut: block.cut });
+
     const bodies = isNew ? this.bodiesOf(block) : [];
     const execute = (): void => {
       listener.delivered(block);

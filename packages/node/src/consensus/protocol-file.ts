@@ -70,15 +70,18 @@ const loaded = new Map<string, LoadedFork>([["", { forkId: "" }]]);
 export async function loadFork(path: string): Promise<LoadedFork> {
   const known = loaded.get(path);
   if (known !== undefined) return known;
+
   const { exported, files } = await importLinked(pathToFileURL(path).href).catch((cause: unknown) => {
     throw invalid(`cannot load ${path}: ${cause}`);
   });
   const defect = consensus.findForkDefect(exported);
   if (defect !== undefined) throw invalid(`${path} ${defect}`);
+
   const { rules, createReplica, forkId = digestOf(files) } = exported;
   if (typeof forkId !== "string" || !FORK_ID.test(forkId)) {
     throw invalid(`the forkId of ${path} must be a string of at most 32 letters, digits, dots and hyphens`);
   }
+
   const fork = { rules, createReplica, forkId };
   loaded.set(path, fork);
   return fork;
@@ -104,10 +107,10 @@ export function checkElections(
   if (replica instanceof consensus.Replica && replica.rules.election !== election) {
     throw invalid("the replica uses an election that the fork does not declare. Export its rules as `rules`");
   }
-  for (const it of [election, ...upgrades.flatMap((upgrade) => upgrade.election ?? [])]) {
-    if (it === consensus.roundRobin) continue;
+  for (const declared of [election, ...upgrades.flatMap((upgrade) => upgrade.election ?? [])]) {
+    if (declared === consensus.roundRobin) continue;
     for (const electorate of [committee, ...sampleCommittees()]) {
-      const defect = consensus.findElectionDefect(it, electorate);
+      const defect = consensus.findElectionDefect(declared, electorate);
       if (defect !== undefined) throw invalid(defect);
     }
   }

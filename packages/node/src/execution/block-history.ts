@@ -181,8 +181,8 @@ export class BlockHistory {
       if (item === undefined) return;
       yield item;
     }
-    for (const it of this.receipts(height, Math.max(0, from - leading.length))) {
-      yield encode(this.receiptSchema, it);
+    for (const receipt of this.receipts(height, Math.max(0, from - leading.length))) {
+      yield encode(this.receiptSchema, receipt);
     }
   }
 

@@ -410,30 +410,44 @@ async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelSto
   }
 }
 
-/** L-20, L-23: opens the stored state, or creates the genesis state in an empty database. */
+/**
+ * L-20, L-23: opens the stored state, or creates the genesis state in an empty database. Throws unless the state
+ * belongs to this chain and agrees with its finality certificate, so the node never executes on a wrong state.
+ */
 function openChainState(store: BufferedStore, start: ChainGenesis, options: OpenOptions): StateStore {
-  const { path } = store;
-  const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
-  if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest)) {
-    throw new NodeError("GENESIS_MISMATCH", {
-      at: path,
-      detail: `the database belongs to chain ${origin.name}`,
-    });
-  }
+  requireSameGenesis(store, start);
+
   const state = openOrCreateState(store, start, options);
   const { height, root } = state.head;
-  const [entry] = start.writes;
-  if (height === 0 && entry !== undefined && store.get(entry.key) === undefined) {
-    throw new NodeError("GENESIS_STATE_MISSING", { at: path });
-  }
-  const finality = readRecord(store, tables.finalities, height);
-  if (finality !== undefined && !equalBytes(finality.stateRoot, root)) {
-    throw new NodeError("STORE_CORRUPT", {
-      at: path,
-      detail: `height ${height} is final with a different state root`,
-    });
-  }
+  if (height === 0) requireGenesisEntries(store, start);
+  requireCertifiedRoot(store, height, root);
   return state;
+}
+
+/** An empty database names no chain yet, and passes. */
+function requireSameGenesis(store: BufferedStore, { genesis }: ChainGenesis): void {
+  const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
+  if (origin === undefined || equalBytes(origin.genesis, genesis.digest)) return;
+
+  const detail = `the database belongs to chain ${origin.name}`;
+  throw new NodeError("GENESIS_MISMATCH", { at: store.path, detail });
+}
+
+/** Checks that the store holds the genesis state, by looking up its first entry. */
+function requireGenesisEntries(store: BufferedStore, { writes }: ChainGenesis): void {
+  const [entry] = writes;
+  if (entry !== undefined && store.get(entry.key) === undefined) {
+    throw new NodeError("GENESIS_STATE_MISSING", { at: store.path });
+  }
+}
+
+/** Compares the root with the height's finality certificate, if one is stored. */
+function requireCertifiedRoot(store: BufferedStore, height: Height, root: Uint8Array): void {
+  const finality = readRecord(store, tables.finalities, height);
+  if (finality === undefined || equalBytes(finality.stateRoot, root)) return;
+
+  const detail = `height ${height} is final with a different state root`;
+  throw new NodeError("STORE_CORRUPT", { at: store.path, detail });
 }
 
 function openOrCreateState(

@@ -164,7 +164,7 @@ export class ExecutorThread implements ExecutorPort {
         ...options,
         path,
       });
-      const startup = await startupOf(worker, onTreeProgress);
+      const startup = await waitForStartup(worker, onTreeProgress);
       const reader = await ChainReader.open(ledger, path, { checksTables: false });
       return new ExecutorThread(ledger, worker, startup, reader, database);
     } catch (error) {
@@ -352,7 +352,10 @@ export class ExecutorThread implements ExecutorPort {
   }
 }
 
-async function startupOf(worker: Worker, onTreeProgress: BuildListener | undefined): Promise<ExecutorInfo> {
+async function waitForStartup(
+  worker: Worker,
+  onTreeProgress: BuildListener | undefined,
+): Promise<ExecutorInfo> {
   for await (const [message] of on(worker, "message", { close: ["exit"] })) {
     const startup: Startup = message;
     if ("error" in startup) throw deserializeError(startup.error);

@@ -24,13 +24,16 @@ export const historyRequest = tuple({
 type HistoryRequest = ValueOf<typeof historyRequest>;
 export type HistoryPart = HistoryRequest["part"];
 
-/** Undefined if the request is malformed. Throws if the stored data is damaged. */
+/**
+ * Answers a history request with one page of items. Returns undefined if the request is malformed, and throws if
+ * the stored data is damaged.
+ */
 export async function serveHistory(chain: ChainReader, body: Uint8Array): Promise<Uint8Array | undefined> {
   const request = decode(historyRequest, body);
   if (isRejection(request)) return undefined;
   const page: Uint8Array[] = [];
   let bytes = 0;
-  for (const item of await itemsOf(chain, request)) {
+  for (const item of await readItems(chain, request)) {
     page.push(item);
     bytes += item.length;
     if (bytes >= PAGE_BYTES) break;
@@ -44,7 +47,7 @@ function* laneItems(chain: ChainReader, height: Height, from: number): Iterable<
   yield* chain.encodedBatches(height, Math.max(0, from - 1));
 }
 
-async function itemsOf(
+async function readItems(
   chain: ChainReader,
   { part, height, from }: HistoryRequest,
 ): Promise<Iterable<Uint8Array>> {

@@ -35,7 +35,10 @@ export class RecentStates {
     this.oldSecretTree = undefined;
   }
 
-  /** Undefined if the node cannot return to this height. The tree must not include a speculative block. */
+  /**
+   * Proves entries as they were at an earlier height of a channel. Returns undefined if the node cannot return to
+   * that height. The tree must not include a speculative block.
+   */
   prove(keys: readonly Uint8Array[], height: Height): readonly EntryProof[] | undefined {
     // On the main chain, any client could otherwise make a stalled node undo large blocks for each request.
     const isChannel = viewOf(this.store.state.store).get(channelLink, SINGLETON_KEY) !== undefined;

@@ -74,7 +74,7 @@ export class SegmentReader {
     this.disk = disk;
   }
 
-  /** Undefined if the height is not stored. */
+  /** Looks up where the height's records are in the segment files. Returns undefined if it is not stored. */
   locate(height: Height): Extent | undefined {
     const entry = readRecord(this.source, LOG_INDEXES[this.log], height);
     countRead(entry?.length ?? 0);
@@ -114,7 +114,7 @@ export class SegmentReader {
     this.files.clear();
   }
 
-  /** Undefined if the file is missing. */
+  /** Reads a range of a segment file, which it opens if necessary. Returns undefined if the file is missing. */
   private readBytes(segment: number, position: number, length: number): Uint8Array | undefined {
     try {
       return (this.files.get(segment) ?? this.open(segment)).read(position, length);

@@ -103,16 +103,19 @@ export class SegmentWriter implements ReferencedFiles {
   append(height: Height, records: readonly SegmentRecord[]): Write {
     const { bounds } = this;
     if (bounds.end >= (this.options.segmentBytes ?? SEGMENT_BYTES)) this.closeSegment();
+
     const size = records.reduce((sum, it) => sum + sizeOf(it), 0);
     const buffer = size <= SCRATCH_BYTES ? this.scratch.subarray(0, size) : new Uint8Array(size);
     const entry = new Uint8Array((records.length + 2) * INDEX_WORD_BYTES);
     writeUint32(entry, 0, bounds.newest);
     writeUint32(entry, INDEX_WORD_BYTES, bounds.end);
+
     let at = 0;
     for (const [i, record] of records.entries()) {
       at = writeRecord(buffer, at, record, checksumSeed(height, i));
       writeUint32(entry, (i + 2) * INDEX_WORD_BYTES, bounds.end + at);
     }
+
     this.attempt(() => this.openNewest().write(buffer, bounds.end));
     this.unsynced.add(this.pathOf(bounds.newest));
     bounds.end += size;

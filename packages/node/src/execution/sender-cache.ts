@@ -20,7 +20,7 @@ export class SenderCache {
     this.view = view;
   }
 
-  /** Undefined if the state does not accept the sender. */
+  /** Returns the sender's allowance, or undefined if the state does not accept the sender. Both are cached. */
   allowanceOf(sender: Uint8Array): Allowance | undefined {
     const name = bytesToKey(sender);
     const cached = this.results.get(name);

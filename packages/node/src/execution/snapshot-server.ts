@@ -63,20 +63,27 @@ export class SnapshotServer {
     this.endLeases(createdAt, this.spareBytes());
   }
 
+  /**
+   * Answers a syncing peer. Every request renews the lease on the blocks of the newest checkpoint at or below its
+   * height. The state is leased and served only at exactly the height of a checkpoint.
+   */
   serve(request: SnapshotRequest): SnapshotResponse {
     const { height } = request;
     const { firstLanes = Height.max, height: latest } = this.store;
     const checkpoint = this.checkpoints.findLast((it) => it.height <= height);
     const until = performance.now() + LEASE_MS;
     if (checkpoint !== undefined) checkpoint.blocksLeasedUntil = until;
+
     if (request.kind === "lease" && !request.includesState) {
       return checkpoint !== undefined || firstLanes <= height + 1
         ? { kind: "leased", latest }
         : { kind: "unknown" };
     }
+
     if (checkpoint?.height !== height || checkpoint.snapshot === undefined) return { kind: "unknown" };
     checkpoint.stateLeasedUntil = until;
     if (request.kind === "lease") return { kind: "leased", latest };
+
     const { snapshot } = checkpoint;
     if (request.kind === "lists") return this.serveLists(snapshot, request.of);
     return { kind: "chunk", bytes: snapshot.chunk(request.at) };
@@ -97,12 +104,13 @@ export class SnapshotServer {
   }
 
   private endLeases(now: number, spareBytes: number): void {
-    for (const it of this.checkpoints.slice(0, -SNAPSHOTS_RETAINED)) {
-      const isOverLimit = now > it.createdAt + LEASE_AGE_MAX_MS || spareBytes <= this.spareBytesMax / 2;
-      if (!isOverLimit && now < it.stateLeasedUntil) continue;
-      it.snapshot?.release();
-      it.snapshot = undefined;
-      if (it === this.checkpoints[0] && (isOverLimit || now >= it.blocksLeasedUntil)) {
+    for (const checkpoint of this.checkpoints.slice(0, -SNAPSHOTS_RETAINED)) {
+      const isOverLimit =
+        now > checkpoint.createdAt + LEASE_AGE_MAX_MS || spareBytes <= this.spareBytesMax / 2;
+      if (!isOverLimit && now < checkpoint.stateLeasedUntil) continue;
+      checkpoint.snapshot?.release();
+      checkpoint.snapshot = undefined;
+      if (checkpoint === this.checkpoints[0] && (isOverLimit || now >= checkpoint.blocksLeasedUntil)) {
         this.checkpoints.shift();
       }
     }

@@ -160,7 +160,7 @@ export class BlockGossip {
   }
 }
 
-/** Undefined if the block is too large for a message. */
+/** Encodes a block and its transactions as one gossip message. Returns undefined if they do not fit. */
 function encodeBlock(block: ArchivedBlock, content: BlockContent): Uint8Array | undefined {
   const transactions = content.transactions.map(({ time, body }) => ({ time, length: body.length }));
   const size = transactions.reduce((sum, it) => sum + it.length, 0);
@@ -173,7 +173,7 @@ function encodeBlock(block: ArchivedBlock, content: BlockContent): Uint8Array | 
   return bytes.length > GOSSIP_BYTES_MAX ? undefined : bytes;
 }
 
-/** Undefined unless the lengths add up to that of `bodies`. */
+/** Splits the concatenated `bodies` into transactions. Returns undefined if their lengths do not add up. */
 function contentOf({
   parentBlockHash,
   transactions: entries,

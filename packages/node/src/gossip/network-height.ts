@@ -50,7 +50,10 @@ export class NetworkHeight {
     return this.certified > height;
   }
 
-  /** Undefined if this node cannot tell, because its peers are silent or are themselves cut off. */
+  /**
+   * Estimates the network's final height. Returns undefined if this node cannot tell, because its peers are silent
+   * or are themselves cut off.
+   */
   estimate(head: Head): Height | undefined {
     const { idleInterval, window } = this.params;
     const now = this.now();

@@ -83,15 +83,18 @@ export class Outbox {
   async submit(bodies: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
     const { check, send } = this.options;
     if (this.pending.size + this.verifying >= TRANSACTIONS_MAX) return bodies.map(() => BUSY);
+
     this.verifying += bodies.length;
     const verified = await check.verify(bodies);
     this.verifying -= bodies.length;
+
     const added: Uint8Array[] = [];
     const results = bodies.map((body, i): SubmitResult => {
       const { metadata, code = UNKNOWN_SENDER } = verified[i] ?? {};
       if (metadata !== undefined) return this.accept(body, metadata, added);
       return code === UNKNOWN_SENDER ? BUSY : { status: "rejected", code };
     });
+
     if (added.length > 0) send(added);
     if (!results.some((it) => it.status === "received") || (await this.save())) return results;
     return results.map((it) => (it.status === "received" ? BUSY : it));
@@ -160,6 +163,7 @@ export class Outbox {
       frames.set(payload, at + FRAME_HEADER_BYTES);
       at = sealFrame(frames, at, payload.length, at);
     }
+
     const file = disk.open(`${path}.new`, "write");
     try {
       file.truncate(0);
@@ -168,6 +172,7 @@ export class Outbox {
     } finally {
       file.close();
     }
+
     disk.rename(`${path}.new`, path);
     await disk.syncDirectory(dirname(path));
   }

@@ -61,19 +61,23 @@ export class TransactionGossip {
     const { hasher, check, isInBlock, forward } = this.options;
     const message = decode(gossipedTransactions, bytes);
     if (isRejection(message)) return "MALFORMED";
+
     const { transactions } = message;
     const txids = transactions.map((it) => toTxid(hasher.sha256(it)));
     this.rotate();
     // Without this check, a peer could flood the network by repeating valid transactions.
     if (txids.every((it) => this.isRecent(it) || isInBlock(it))) return "ignore";
+
     const results = await check.verify(transactions);
     if (results.some(({ code }) => PENALISED_CODES.has(code))) return "SIGNATURE";
     if (!results.every(({ metadata }) => metadata !== undefined && check.mayRelay(metadata))) return "ignore";
+
     // The next peer may ignore the message if a transaction is at the edge of its validity. The others must
     // then not count as forwarded, or an attacker could suppress them by bundling them with such a transaction.
     const isMarginal = results.map(({ metadata }) => metadata !== undefined && !check.mayPublish(metadata));
     const remembered = isMarginal.includes(true) ? txids.filter((_, i) => isMarginal[i]) : txids;
     if (remembered.every((it) => this.isRecent(it))) return "ignore";
+
     for (const txid of remembered) this.recent.add(bytesToKey(txid));
     forward(transactions);
     return "accept";

@@ -101,14 +101,17 @@ export class ConfiguredPeers {
   ): Promise<void> {
     const peer = this.find(this.newKeys.find((it) => equalBytes(it.key, dialled))?.configured ?? dialled);
     if (peer === undefined || this.all.some((it) => equalBytes(it.key, found))) return;
+
     const own = this.options.trusted();
     const traced = this.traced.get(peer);
     const set = new TrustedSet(traced && traced.epoch > own.epoch ? traced : own, NATIVE_CRYPTO);
     const changes = decode(setChangesResponse, await fetch(set.trusted.epoch));
     if (isRejection(changes) || isRejection(followSetChanges(set, changes.items))) return;
     if (changes.items.length === SET_CHANGES_PAGE) this.traced.set(peer, set.trusted);
+
     const isValidator = (key: PeerKey) => set.trusted.validators.some((it) => equalBytes(it, key));
     if (!isValidator(found) || isValidator(dialled)) return;
+
     const others = this.newKeys.filter((it) => !equalBytes(it.configured, peer.key));
     this.newKeys = [...others, { configured: peer.key, key: found }];
     this.options.onNewKey({ key: found, addresses: peer.addresses });

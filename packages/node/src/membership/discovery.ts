@@ -39,11 +39,13 @@ export class Discovery {
     const candidates = new Map(this.options.candidates().map((it) => [bytesToKey(it.key), it]));
     const connected = new Set(this.options.connected().map(bytesToKey));
     const unused = [...candidates.keys()].filter((name) => !this.chosen.has(name) && !connected.has(name));
+
     for (const [name, rounds] of this.chosen) {
       const disconnected = connected.has(name) ? 0 : rounds + 1;
       if (candidates.has(name) && disconnected < UNREACHABLE_ROUNDS) this.chosen.set(name, disconnected);
       else this.chosen.delete(name);
     }
+
     this.cutOffRounds = isCutOff() ? this.cutOffRounds + 1 : 0;
     const [oldest] = this.chosen.keys();
     const isStuck = this.cutOffRounds >= CUT_OFF_ROUNDS && this.chosen.size >= target && unused.length > 0;
@@ -51,6 +53,7 @@ export class Discovery {
       this.chosen.delete(oldest);
       this.cutOffRounds = 0;
     }
+
     while (this.chosen.size < target && unused.length > 0) {
       for (const name of unused.splice(random(unused.length), 1)) this.chosen.set(name, 0);
     }

@@ -1,7 +1,7 @@
 /** Whether the chain advances, and which validators take part, as far as this node can see. Consensus never uses it. */
 
 import { Committee, type Message, type Params, type PeerKey } from "@touchmark/consensus";
-import { bytesToHex, bytesToKey, Epoch, equalBytes, type Nanos, SECOND } from "@touchmark/core";
+import { bytesToHex, bytesToKey, Epoch, equalBytes, must, type Nanos, SECOND } from "@touchmark/core";
 import { participants, SINGLETON_KEY, type StateView, validatorSet, validators } from "@touchmark/engine";
 import type { ClockMonitor } from "../clock/clock-monitor.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
@@ -78,6 +78,22 @@ interface Tracked extends NamedValidator {
   activeAt: number;
 }
 
+/** This node's final height and the height of its latest FINAL vote, at one tick. */
+interface OwnHeights {
+  readonly final: number;
+  readonly voted: number;
+}
+
+/**
+ * N-1001: counts as missed each height up to `due` that is above the validator's latest vote. `validator.due`
+ * never decreases, so no height is counted twice.
+ */
+function countMissedVotes(validator: Tracked, due: number): void {
+  const accountedFor = Math.max(validator.due, validator.voted);
+  validator.missedVotes += Math.max(0, due - accountedFor);
+  validator.due = Math.max(validator.due, due);
+}
+
 export function namedValidators(view: StateView): readonly NamedValidator[] {
   return toValidatorKeys(view.get(validatorSet, SINGLETON_KEY)?.current ?? []).map((key) => {
     const record = view.get(validators, key);
@@ -100,6 +116,10 @@ export function describeStall({ isStalled, blockAgeSeconds }: Liveness): string 
   return isStalled ? `the latest block is ${Math.floor(blockAgeSeconds)} s old` : undefined;
 }
 
+/**
+ * N-1000 to N-1002: tracks the age of the latest block and each validator's votes. Messages only update a
+ * validator's record, a tick every second counts the votes that are overdue, and `report` derives the rest.
+ */
 export class LivenessMonitor {
   private readonly options: LivenessOptions;
   private timer: NodeJS.Timeout | undefined;
@@ -114,7 +134,7 @@ export class LivenessMonitor {
   private finalHeight = 0;
   private head: { readonly horizon: Nanos; readonly tick: number } | undefined;
   /** This node's heights at the ticks that are still within the grace period, oldest first. */
-  private readonly recent: { readonly final: number; readonly voted: number }[] = [];
+  private readonly recent: OwnHeights[] = [];
 
   constructor(options: LivenessOptions) {
     this.options = options;
@@ -137,6 +157,7 @@ export class LivenessMonitor {
     if (message.kind !== "final" && message.kind !== "ping" && message.kind !== "pong") return;
     const validator = this.tracked.get(bytesToKey(from));
     if (validator === undefined) return;
+
     validator.activeAt = this.ticks;
     if (message.kind === "ping") validator.reported = message.height;
     if (message.kind === "final") {
@@ -156,32 +177,50 @@ export class LivenessMonitor {
     if (validator !== undefined) validator.activeAt = Number.NEGATIVE_INFINITY;
   }
 
+  /** Samples the node, rereads the validator set and, on a validator, counts the votes that have become overdue. */
   private tick(): void {
     const { finalHeight, networkHeight, peers, params } = this.options.sample();
     if (networkHeight !== undefined) this.wasCaughtUp = finalHeight + params.window >= networkHeight;
     this.ticks++;
     this.ticksWithPeers = peers.length === 0 ? 0 : this.ticksWithPeers + 1;
+
     this.final(finalHeight);
     unlessDamaged(() => this.readChain());
+
+    // A follower receives no votes, so it has none to count.
     const { own } = this;
     if (own === undefined) return;
+
+    // This node was away for every block up to the first network height that it learns.
     if (!this.hasKnownNetworkHeight) own.excused = Math.max(finalHeight, networkHeight ?? 0);
     this.hasKnownNetworkHeight ||= networkHeight !== undefined;
-    this.recent.push({ final: finalHeight, voted: own.voted });
-    const { final = 0, voted = 0 } = (this.recent.length > VOTE_GRACE_TICKS && this.recent.shift()) || {};
-    for (const it of this.tracked.values()) {
+
+    const overdue = this.advanceGracePeriod({ final: finalHeight, voted: own.voted });
+    for (const validator of this.tracked.values()) {
+      if (validator === own) {
+        countMissedVotes(own, overdue.final);
+        continue;
+      }
+
       // This node cannot know who voted for the blocks that it only downloaded.
-      const due = it === own ? final : Math.min(final, voted);
-      it.missedVotes += Math.max(0, due - Math.max(it.due, it.voted));
-      it.due = Math.max(it.due, due);
-      if (it !== own && this.isSilent(it)) it.excused = finalHeight;
+      countMissedVotes(validator, Math.min(overdue.final, overdue.voted));
+      if (this.isSilent(validator)) validator.excused = finalHeight;
     }
   }
 
+  /** Records this tick's heights, and returns those of `VOTE_GRACE_TICKS` ticks ago, or zeros before then. */
+  private advanceGracePeriod(current: OwnHeights): OwnHeights {
+    this.recent.push(current);
+    if (this.recent.length <= VOTE_GRACE_TICKS) return { final: 0, voted: 0 };
+    return must(this.recent.shift(), "the heights of the oldest tick");
+  }
+
+  /** Rereads the latest block's time and the validator set. A new validator owes no votes for earlier blocks. */
   private readChain(): void {
     const { finalHeight, options } = this;
     const horizon = options.horizonOf(finalHeight);
     if (horizon !== undefined && horizon !== this.head?.horizon) this.head = { horizon, tick: this.ticks };
+
     const current = options.validators();
     const initial = {
       voted: 0,
@@ -197,6 +236,7 @@ export class LivenessMonitor {
         { ...initial, ...this.tracked.get(bytesToKey(key)), key, name: name.replace(UNPRINTABLE, " ") },
       ]),
     );
+
     if (current.length === 0) return;
     const keys = current.map((it) => it.key);
     const { n, f } = new Committee(Epoch.of(0), keys);
@@ -265,7 +305,7 @@ export class LivenessMonitor {
     return Math.max(own.voted, own.excused) < own.due ? "missing votes" : undefined;
   }
 
-  /** N-1002. */
+  /** N-1002: why another validator does not count as voting, or undefined if it does. */
   private absenceOf(validator: Tracked, isConnected: boolean, { replica }: NodeSample): Absence | undefined {
     const { key, voted, reported, excused, due } = validator;
     if (!isConnected) return "disconnected";

@@ -74,10 +74,12 @@ export class MissedChanges {
   /** Verifies one page of a peer's changes. Resolves to whether the peer may have another. */
   async follow(fetch: FetchChanges, peer?: PeerKey): Promise<boolean> {
     if (this.isClosed) return false;
+
     const name = peer && this.witnesses.includes(bytesToKey(peer)) ? bytesToKey(peer) : SHARED;
     const from = this.newestOf(this.histories.get(name)).epoch;
     const page = decode(setChangesResponse, await fetch(from, setChangesResponse.maxBytes));
     if (this.isClosed || isRejection(page)) return false;
+
     const own = this.options.trusted();
     const sets = this.histories.get(name) ?? [own];
     const set = new TrustedSet({ ...own, ...this.newestOf(sets) }, NATIVE_CRYPTO);
@@ -87,6 +89,7 @@ export class MissedChanges {
       if (sets.length > SET_CHANGES_MAX || isRejection(set.follow(change))) break;
       added.push({ epoch: set.trusted.epoch, ...change });
     }
+
     if (added.length > 0) {
       this.histories.set(name, [...sets, ...added]);
       this.rank();

@@ -162,12 +162,14 @@ export class PeerDirectory {
     const known = isOwn ? this.ownNumber : this.records.get(name)?.number;
     if (record.number <= (known ?? 0) || !(isOwn || this.options.isPermitted(record.key))) return true;
     if (!this.isValid(record)) return false;
+
     if (isOwn) {
       // The clock was ahead in an earlier run. The next record supersedes that run's record.
       this.ownNumber = record.number;
       this.own = undefined;
       return true;
     }
+
     this.records.set(name, record);
     this.isSaved = false;
     return true;

@@ -108,10 +108,12 @@ export class PeerSet {
   update(): void {
     // The executor closes last, and finishes its blocks first. A grace period would outlast the database.
     if (this.isClosed) return;
+
     const before = this.members;
     const current = this.readMembers();
     const followers = this.readFollowers();
     if (hasSameKeys(current, before) && hasSameKeys(followers, this.followers)) return;
+
     const wasMember = this.isMember;
     this.members = current;
     this.followers = followers;
@@ -119,6 +121,7 @@ export class PeerSet {
     if (!this.isChannel) {
       for (const [name, key] of before) if (!current.has(name)) this.startGracePeriod(name, key);
     }
+
     this.options.onFollowersChange();
     this.admit();
     if (this.isMember !== wasMember) this.options.onMembershipChange(this.isMember);
@@ -162,11 +165,15 @@ export class PeerSet {
     this.leaving.set(name, { key, timer });
   }
 
-  /** Call when the configured peers or the later validators have changed. */
+  /**
+   * Gives the transport the full list of peers: members, configured and discovered peers, and leaving and later
+   * validators. Call it when the configured peers or the later validators have changed.
+   */
   admit(): void {
     const { addresses, transport } = this.options;
     const configured = this.options.configured();
     const configuredAddresses = new Map(configured.map((it) => [bytesToKey(it.key), it.addresses]));
+
     const configuredKeys = configured.filter(({ key }) => !this.hasLeft(key)).map(({ key }) => key);
     const leaving = [...this.leaving.values()].map(({ key }) => key);
     const later = this.options.laterValidators();
@@ -176,6 +183,7 @@ export class PeerSet {
         key,
       ]),
     );
+
     const dialsAll = this.options.dialsValidators || this.isMember;
     const peers = [...wanted].map(([name, key]): PeerAddress => {
       if (!dialsAll && !configuredAddresses.has(name)) return { key, addresses: [] };
@@ -184,6 +192,7 @@ export class PeerSet {
       const isOnLedger = this.members.has(name) || this.leaving.has(name) || this.followers.has(name);
       return { key, addresses: [...all], isSource: this.options.isPrivate && !isOnLedger };
     });
+
     this.admitted = new Set(wanted.keys());
     transport.admit([...peers, ...this.discovered.filter(({ key }) => !wanted.has(bytesToKey(key)))]);
   }

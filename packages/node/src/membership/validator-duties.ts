@@ -114,6 +114,7 @@ export class ValidatorDuties {
     const now = clock.now();
     const record = view.get(validators, signer.publicKey);
     if (record === undefined || !isCaughtUp()) return;
+
     const hasLaneRunLongEnough =
       record.status === "JOINING" &&
       record.runsSince !== undefined &&
@@ -122,6 +123,7 @@ export class ValidatorDuties {
       this.nextReadyAt = now + RESUBMIT_AFTER;
       this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });
     }
+
     if (record.status === "ACTIVE") this.whileActive(record.participant);
     if (record.recovery === undefined) this.registerRecoveryKey(record.formerRecoveryKey, now);
     this.announceSecret(record.nextSecret, now);
@@ -156,11 +158,14 @@ export class ValidatorDuties {
       this.lastReadiness = undefined;
       return;
     }
+
     const { upgrade, ready } = scheduled;
     const isReady = upgradeObstacle(ledger, view, upgrade) === undefined;
     if (ready.some((it) => equalBytes(it, signer.publicKey)) === isReady) return;
+
     const last = this.lastReadiness;
     if (last?.isReady === isReady && isSameUpgrade(last.upgrade, upgrade) && now < last.repeatAt) return;
+
     this.lastReadiness = { upgrade, isReady, repeatAt: now + RESUBMIT_AFTER };
     const message = `declared this validator ${isReady ? "ready" : "not ready"} for the scheduled upgrade`;
     this.submitOperation(message, {

@@ -156,12 +156,14 @@ export class Witnesses {
     if (this.busy.has(name)) return;
     const batch = [...this.questions].filter((it) => it.awaited.has(name)).slice(0, CLAIMS_PER_REQUEST);
     if (batch.length === 0) return;
+
     this.busy.add(name);
     const claims = batch.map((it) => it.claim);
     const response = await this.options
       .request(witness, CONFIRM_REQUEST, encode(confirmRequest, claims), REQUEST_TIMEOUT_MS)
       .catch(() => new Uint8Array());
     const answers = decode(confirmResponse, response);
+
     for (const [index, question] of batch.entries()) {
       const given = isRejection(answers) ? undefined : answers[index];
       question.awaited.delete(name);
@@ -170,6 +172,7 @@ export class Witnesses {
       if (given?.kind === "pruned" && !this.options.canSkipTo(given.head)) question.voters--;
       this.evaluate(question);
     }
+
     this.busy.delete(name);
     void this.ask(witness);
   }

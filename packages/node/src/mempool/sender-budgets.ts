@@ -27,7 +27,7 @@ import {
 
 /** The latest executed state. */
 export interface BudgetLedger {
-  /** Undefined if the state does not accept the sender. */
+  /** Returns the sender's allowance, or undefined if the state does not accept the sender. */
   allowanceOf(sender: Uint8Array): Allowance | undefined;
   /** The budget's level at the time of the latest block. */
   budgetLevel(budget: Budget): bigint;

@@ -51,10 +51,12 @@ export class DialBackServer {
     const name = bytesToKey(from);
     const known = this.recent.get(name);
     if (known !== undefined) return known;
+
     const addresses = this.prober.addressesOf(from).slice(0, ADDRESSES_MAX);
     if (addresses.length === 0) {
       return Promise.resolve(encode(dialBackResult, { addresses, isReached: false }));
     }
+
     // Every failure takes the same time, so a closed, a filtered and another server's port look alike.
     const deadline = this.sleep(DEFAULT_LIMITS.dialMs).then(() => false);
     const dials = Promise.any(addresses.map((it) => this.prober.probe(from, it))).then(
@@ -64,6 +66,7 @@ export class DialBackServer {
     const response = Promise.race([dials, deadline]).then((isReached) =>
       encode(dialBackResult, { addresses, isReached }),
     );
+
     this.recent.set(name, response);
     // A member that is disconnected is dialled at least this often anyway (N-55).
     void this.sleep(DEFAULT_LIMITS.redialMsMax).then(() => this.recent.delete(name));
@@ -71,7 +74,7 @@ export class DialBackServer {
   }
 }
 
-/** Undefined if the peer gives no valid response in time. */
+/** Asks the peer to dial this node, and returns its result. Undefined if no valid response arrives in time. */
 export async function requestDialBack(
   transport: Pick<Transport, "request">,
   peer: PeerKey,

@@ -244,23 +244,27 @@ export class Handshaker {
     consensus.write(localHello);
   }
 
+  /** Completes an inbound handshake: verifies the dialler's proof, and answers with this node's own. */
   async onContent(stream: Stream, connection: Connection): Promise<void> {
     const content = new FrameStream(stream);
     const proof = await this.readFirstFrame(content);
     const inbound = this.inbound.get(connection);
     if (inbound === undefined) return this.reject(connection, content, "HELLO_MALFORMED");
     const { peer, hello, wireVersion, remoteHello, localHello, consensus } = inbound;
+
     const request = decode(handshakeMessage, proof);
     if (!isRejection(request) && request.kind === "changes" && peer.inboundHandshake === connection) {
       // This ends the handshake, so one hello permits one request.
       peer.inboundHandshake = undefined;
       return content.write((await this.host.keyChanges()?.serve(request.from)) ?? new Uint8Array());
     }
+
     const rejection = this.host.signer.verifyProof(proof, { key: hello.key, remoteHello, localHello });
     if (rejection !== undefined) return this.reject(connection, content, rejection.code);
     if (peer.inboundHandshake !== connection) {
       throw new ConnectionAborted("this connection has no handshake in progress");
     }
+
     peer.inboundHandshake = undefined;
     content.write(this.host.signer.createProof(remoteHello, localHello));
     this.host.connected(peer, { connection, hello, wireVersion, streams: { consensus, content } });
@@ -458,14 +462,17 @@ export class HandshakeSigner {
       return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "UNKNOWN_REASON" };
     }
     if (decoded.kind !== "hello") return reject("HELLO_MALFORMED");
+
     const { hello } = decoded;
     if (hello.chainId !== chainId) return reject("WRONG_CHAIN");
     if (equalBytes(hello.key, signer.publicKey)) return reject("OWN_KEY");
     if (!isKnown(hello.key)) return reject("UNKNOWN_KEY");
+
     const message = helloDigest(hasher, hello, fromId, nodeId);
     const { key: publicKey, signature } = hello;
     const isValid = verifier.verify({ algorithm: "ed25519", publicKey, message, signature });
     if (!isValid) return reject("BAD_SIGNATURE");
+
     return hello.forkId === (this.options.forkId ?? "")
       ? { kind: "hello", hello }
       : reject("WRONG_CONSENSUS");

@@ -18,12 +18,20 @@ export function closeWhenStuck(connection: MessageStream): void {
   const timer = setInterval(() => {
     if (connection.status !== "open") {
       clearInterval(timer);
-    } else if (silentIntervals++ >= SILENT_INTERVALS_MAX) {
-      connection.abort(new Error("the peer is silent"));
-    } else if (connection.writableNeedsDrain && blockedIntervals++ >= BLOCKED_INTERVALS_MAX) {
-      connection.abort(new Error("the peer does not read"));
+      return;
     }
+
+    silentIntervals++;
+    if (silentIntervals > SILENT_INTERVALS_MAX) {
+      connection.abort(new Error("the peer is silent"));
+      return;
+    }
+
+    if (!connection.writableNeedsDrain) return;
+    blockedIntervals++;
+    if (blockedIntervals > BLOCKED_INTERVALS_MAX) connection.abort(new Error("the peer does not read"));
   }, KEEP_ALIVE_MS).unref();
+
   connection.addEventListener("message", () => {
     silentIntervals = 0;
   });

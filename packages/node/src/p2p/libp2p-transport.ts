@@ -180,15 +180,18 @@ export class Libp2pTransport implements Transport {
     this.handlers = handlers;
     this.handshaker = new Handshaker(this.handshakeHost(node));
     this.requests = new Requests(limits, handlers, (connection) => this.requesterOf(connection));
+
     node.addEventListener("connection:open", ({ detail }) => this.onOpen(detail));
     node.addEventListener("connection:close", ({ detail }) => this.onClose(detail));
     await this.listenToStreams(node, this.handshaker, this.requests);
+
     try {
       await node.start();
     } catch (cause) {
       await node.stop();
       throw new NodeError("NETWORK_LISTEN", { at: options.listen.join(", "), cause });
     }
+
     for (const peer of this.byKey.values()) this.dialler.add(peer);
   }
 
@@ -424,9 +427,9 @@ export class Libp2pTransport implements Transport {
     const peer = this.established.get(connection);
     if (wasFlooded(connection)) this.reportRejection(connection, "FRAME_FLOOD", peer?.key);
     if (peer?.link?.session.connection === connection) this.down(peer, peer.link);
-    for (const it of this.byKey.values()) {
-      if (it.inboundHandshake === connection) it.inboundHandshake = undefined;
-      this.forgetFollower(it);
+    for (const known of this.byKey.values()) {
+      if (known.inboundHandshake === connection) known.inboundHandshake = undefined;
+      this.forgetFollower(known);
     }
   }
 
@@ -444,15 +447,18 @@ export class Libp2pTransport implements Transport {
       abortConnection(connection, "the peer or the transport is gone");
       return;
     }
+
     if (peer.link !== undefined) this.down(peer, peer.link);
     this.untrack(connection);
     markAuthenticated(connection);
     this.established.set(connection, peer);
+
     const link = new Link(session, peer.queue, this.wire);
     peer.link = link;
     this.rejections.forget(peer.key);
     peer.isReportedUnreachable = false;
     peer.failure = undefined;
+
     this.handlers?.peerUp(peer.key);
     for (const streamName of STREAM_NAMES) this.open(peer, link, streamName);
   }

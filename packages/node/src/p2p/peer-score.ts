@@ -1,10 +1,11 @@
-import type { RejectionCode } from "./transport.ts";
-
 /**
  * N-56: peer scoring. Each fault adds its weight to the peer's score, which decays over time. A peer is
  * banned at `BAN_THRESHOLD`. An honest node never causes most of these faults. The exception is `FLOOD`,
  * which a slow or busy honest node can also trigger, so its weight is low.
  */
+
+import type { RejectionCode } from "./transport.ts";
+
 const WEIGHTS = {
   /** An empty frame, one above the stream's size limit, or far more pings and resets than a node sends. */
   FRAME: 60,

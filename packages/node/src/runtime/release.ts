@@ -27,9 +27,14 @@ export function supportedDigest(): Digest | undefined {
 
 /** A release is newer than its candidates, such as 1.2.0-rc.1. Text that is not a version is never newer. */
 export function isNewerRelease(release: string, than: string): boolean {
-  const [a, b] = [release, than].map((it) => {
-    const [, numbers, candidate = Number.MAX_SAFE_INTEGER] = /^(\d+\.\d+\.\d+)(?:-rc\.(\d+))?/.exec(it) ?? [];
-    return numbers && `${numbers}.${candidate}`;
-  });
+  const a = sortableVersion(release);
+  const b = sortableVersion(than);
   return a !== undefined && b !== undefined && a.localeCompare(b, "en", { numeric: true }) > 0;
+}
+
+/** Appends the candidate's number as a fourth part. A release gets the highest number, so it sorts last. */
+function sortableVersion(version: string): string | undefined {
+  const [, numbers, candidate = Number.MAX_SAFE_INTEGER] =
+    /^(\d+\.\d+\.\d+)(?:-rc\.(\d+))?/.exec(version) ?? [];
+  return numbers && `${numbers}.${candidate}`;
 }

@@ -142,14 +142,17 @@ export class RemoteSigner implements Signer {
       "N-102: the digest to sign must be the latest one hashed",
     );
     if (this.failure !== undefined) throw this.failure;
+
     responses.clear();
     this.signedCount += 1;
     this.rpc.notify("sign", [last.payload]);
     const { outcome, response } = responses.wait(SIGN_TIMEOUT_MS);
+
     if (outcome === OUTCOME.signed) return response;
     if (outcome === OUTCOME.refused) {
       throw new NodeError("SIGNER_REFUSED", { at, detail: Buffer.from(response).toString("utf8") });
     }
+
     const failure = unavailable(at, outcome === OUTCOME.none ? "TIMEOUT" : "CLOSED");
     this.failure = failure;
     // The signer serves one connection at a time, so release this one for the reconnect.

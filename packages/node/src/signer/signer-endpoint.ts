@@ -40,7 +40,9 @@ export function usesRemoteSigner(settings: Partial<SignerSettings>): boolean {
   return (settings["signer.socket"] ?? "") !== "" || (settings["signer.address"] ?? "") !== "";
 }
 
-/** Undefined if the node uses its own key file. */
+/**
+ * Resolves the settings to the remote signer's socket or TLS address. Undefined if the node uses its own key file.
+ */
 export async function signerEndpointOf(
   home: string,
   { "signer.socket": socket, "signer.address": address }: SignerSettings,

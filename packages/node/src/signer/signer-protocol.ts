@@ -1,3 +1,9 @@
+/**
+ * N-102: The protocol between a node and its signer. Messages are frames (N-50) whose first byte is the kind.
+ * The signer first sends its range of versions and its public key, or the reason for rejecting the connection.
+ * It then responds to signing requests in order.
+ */
+
 import type { Socket } from "node:net";
 import { laneBatchBody } from "@touchmark/consensus";
 import { concatBytes, isRejection, packList, u32ToBytes } from "@touchmark/core";
@@ -6,11 +12,6 @@ import { highestCommonVersion, type VersionRange, versionMismatch } from "../run
 import { waitForChange } from "../runtime/wait-for-change.ts";
 import type { SignerEndpoint } from "./signer-endpoint.ts";
 
-/**
- * N-102: The protocol between a node and its signer. Messages are frames (N-50) whose first byte is the kind.
- * The signer first sends its range of versions and its public key, or the reason for rejecting the connection.
- * It then responds to signing requests in order.
- */
 export const REQUEST = { sign: 1, persist: 2, ping: 3, version: 4 } as const;
 export const RESPONSE = { key: 0, signed: 1, refused: 2, persisted: 3, pong: 4, rejected: 5 } as const;
 

@@ -200,7 +200,10 @@ export class SigningState {
     await this.writing.finally(() => this.file.close());
   }
 
-  /** Reserves the payload's slot under the request number, or returns why it must not be signed. */
+  /**
+   * Reserves the payload's slot under the request number, or returns why it must not be signed. The same digest
+   * may be signed again. A slot at or before an evicted one is refused, because a conflict cannot be ruled out.
+   */
   reserve(
     { chainId, slot }: SigningPayload,
     digest: Uint8Array,
@@ -208,14 +211,17 @@ export class SigningState {
   ): SigningRejection | undefined {
     if (chainId !== (this.chainId ?? chainId)) return "WRONG_CHAIN";
     if (slot === undefined) return undefined;
+
     const name = nameOf(slot);
     const text = bytesToHex(digest);
     const existing = this.persisted.get(name) ?? this.pending.get(name);
     if (existing !== undefined) return existing.digest === text ? undefined : "DOUBLE_SIGN";
+
     const evicted = this.evictedUpTo.get(slot.type);
     if (evicted !== undefined && isAtOrBefore(slot.at, evicted)) return "TOO_OLD";
     const { view } = slot;
     if (view !== undefined && view.view < this.minViewOf(view.epoch)) return "STALE_VIEW";
+
     this.chainId ??= chainId;
     this.pending.set(name, { slot, digest: text, number });
     return undefined;

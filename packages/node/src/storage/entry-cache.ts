@@ -118,6 +118,7 @@ export class EntryCache {
     const left = ring.length - (this.end % ring.length);
     // An entry never wraps around the end of the ring.
     if (size > left) this.end += left;
+
     const start = this.end;
     const at = start % ring.length;
     ring[at] = key.length >> 8;
@@ -126,6 +127,7 @@ export class EntryCache {
     ring[at + 3] = value.length & 255;
     ring.set(key, at + HEADER_BYTES);
     ring.set(value, at + HEADER_BYTES + key.length);
+
     this.end += size;
     this.lapBytes += size;
     return start;

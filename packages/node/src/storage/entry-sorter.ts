@@ -122,7 +122,9 @@ export class EntrySorter implements ReferencedFiles {
     if (batch.done === true) {
       this.database.write([{ key: IMPORT_RUNS_KEY, value: undefined }]);
       this.runs.length = 0;
-    } else this.database.startPackedWrite(batch.value, []);
+    } else {
+      this.database.startPackedWrite(batch.value, []);
+    }
   }
 
   async close(): Promise<void> {

@@ -106,7 +106,10 @@ export class WriteBuffer {
     return { generation, end: Atomics.load(this.words, ENDS + (generation % SLOTS)) };
   }
 
-  /** False if the view's slot may have been reused. Anything read from the view must then be discarded. */
+  /**
+   * Whether the view is still safe to read. If not, its slot may have been reused, and anything read from the view
+   * must be discarded.
+   */
   isValid({ generation }: BufferView): boolean {
     return this.generation - generation < SLOTS - 1;
   }

@@ -41,7 +41,7 @@ interface Transfer {
   received?: Received | undefined;
 }
 
-/** Empty unless the response has the kind of data that was requested. */
+/** Extracts the chunks to import from a response. Returns none if it has another kind of data than was requested. */
 function partsOf(request: SnapshotRequest, response: SnapshotResponse | undefined): readonly ImportChunk[] {
   if (request.kind === "chunk" && response?.kind === "chunk") return [response];
   if (request.kind !== "lists" || response?.kind !== "lists") return [];

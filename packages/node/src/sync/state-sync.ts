@@ -50,7 +50,7 @@ export class StateSync {
     return this.snapshot?.share ?? (this.peers === undefined ? 0 : 1);
   }
 
-  /** Undefined unless the node is syncing. */
+  /** Describes the current phase of the sync for an operator. Undefined if the node is not syncing. */
   get progress(): string | undefined {
     if (this.snapshot?.isSorting) return `sorting the downloaded state at height ${this.snapshot.height}`;
     if (this.snapshot !== undefined) {

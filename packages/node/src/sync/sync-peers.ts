@@ -26,6 +26,7 @@ export interface SyncNetwork {
   sleep(ms: number): Promise<void>;
 }
 
+/** What a syncing node knows about one peer. */
 export class SyncPeer {
   readonly key: PeerKey;
   /** The height that the peer reported with its last lease. It is not verified. */

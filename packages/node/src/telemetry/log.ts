@@ -34,7 +34,8 @@ export class Log {
     this.logger = pino(options, {
       write: (json) => {
         const line = format === "pretty" ? toPretty(json) : json;
-        if (this.lines.push(line) > RECENT_LINES) this.lines.shift();
+        this.lines.push(line);
+        if (this.lines.length > RECENT_LINES) this.lines.shift();
         write(line);
       },
     });

@@ -46,6 +46,10 @@ interface HeightTimes {
   executedAt: number | undefined;
 }
 
+/**
+ * Measures how long transactions spend in each stage. It tracks only a sample, so its cost stays bounded under
+ * load.
+ */
 export class StageTimes {
   private readonly seconds: Histogram<"stage">;
   /** When each transaction finished its previous stage. */

@@ -15,7 +15,10 @@ const BUSY_COST = 15_000;
 /** What the remaining transactions of a busy block share. It is one unit for each in the largest block. */
 const SHARED_COST = 10_000;
 
-/** Empty for an account of the genesis, and for one that registered itself. */
+/**
+ * The participant's registrar as a map key. Empty for an account of the genesis, and for one that registered
+ * itself.
+ */
 export function registrarOf(participant: Participant | undefined): string {
   return participant?.registrar === undefined ? "" : bytesToKey(participant.registrar);
 }
@@ -77,13 +80,16 @@ export class BlockWork {
     const rest = COMPANY_COST_MAX - used;
     // The excess of an essential operation must not make the block busy for other companies.
     const counted = Math.min(cost, Math.max(rest, KEY_RESERVE));
+
     this.total += counted;
     this.used.set(company, used + counted);
+
     const share = this.shares?.get(company);
     if (share !== undefined) {
       share.left -= counted;
       if (charged?.by === "key") share.forKey -= counted;
     }
+
     if (counted <= rest) return;
     const name = reserveName(company, charged);
     this.reservesUsed.set(name, (this.reservesUsed.get(name) ?? 0) + counted);

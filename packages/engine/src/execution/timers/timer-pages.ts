@@ -60,12 +60,14 @@ function insertBelow(pages: Pages, page: Page, key: Uint8Array): Page {
   const index = indexOf(page, key);
   const child = page.children[index];
   if (child === undefined) return { keys: spliceKeys(page, index + 1, 0, key), children: [] };
+
   const before = pages.get(child);
   const after = insertBelow(pages, before, key);
   if (sizeOf(after) <= pages.keysMax) {
     if (after !== before) pages.put(child, after);
     return page;
   }
+
   const [left, right] = split(after);
   pages.put(child, left);
   return {

@@ -48,12 +48,15 @@ export function executeOperatorAdd(
   const { key, legalDigest } = profile;
   // H-4: a channel's operators must be its members.
   check(ctx.get(channelLink, SINGLETON_KEY) === undefined, "MAIN_CHAIN_ONLY");
+
   const message = newOperatorDigest(ctx.chain, operator);
   const isSigned = (publicKey: Uint8Array, signature: Uint8Array) =>
     ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey, message, signature });
   check(isSigned(key, proof) && isSigned(validatorKey, validatorProof), "POSSESSION_UNPROVEN");
+
   const legalEntities = readMembers(ctx).map((it) => ctx.require(participants, it.participant).legalDigest);
   check(!legalEntities.some((it) => equalBytes(it, legalDigest)), "ALREADY_VALIDATOR");
+
   const holder = ctx.get(keys, key);
   const id = holder?.kind === "participant" ? requireSame(ctx, holder.id, profile) : register(ctx, profile);
   addKey(ctx, { algorithm: "ed25519", key: validatorKey, record: { kind: "validator", id } });

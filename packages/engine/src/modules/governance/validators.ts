@@ -131,12 +131,14 @@ export function executeValidatorAdd(ctx: Context, candidate: Omit<NewValidator, 
 export function executeValidatorRemove(ctx: Context, participant: Id<"acct">): void {
   const entries = validatorKeysOf(ctx, participant);
   check(entries.length > 0, "NOT_FOUND");
+
   dropFollowers(ctx, "participant", participant);
   const current = entries.find((it) => isCurrent(ctx, it));
   if (current === undefined) {
     for (const entry of entries) dropJoiner(ctx, entry);
     return;
   }
+
   check(current.status !== "LEAVING", "WRONG_STATUS", { reason: "the validator is already leaving" });
   const staying = readMembers(ctx).filter(
     (it) => isCurrent(ctx, it) && it.status !== "LEAVING" && !equalBytes(it.key, current.key),
@@ -144,6 +146,7 @@ export function executeValidatorRemove(ctx: Context, participant: Id<"acct">): v
   const voters = staying.filter((it) => it.suspendedAt === undefined).length;
   // A set without a quorum of voters could never be changed again.
   check(voters > 0 && voters >= quorumOf(staying.length), "LAST_VALIDATOR");
+
   for (const entry of entries) if (entry !== current) dropJoiner(ctx, entry);
   removeValidator(ctx, current.key);
   ctx.emit(validatorLeaving, { key: current.key, participant });
@@ -216,15 +219,20 @@ export const rotateValidatorKey = operation({
     // Otherwise a validator suspended for misbehaviour could return without a vote by rotating its key.
     check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     if (validatorKeysOf(ctx, participant).length > 1) refuse("ALREADY_VALIDATOR");
+
     const refillAt = Nanos.of(
       (rotationsRefillAt > ctx.now ? rotationsRefillAt : ctx.now) + ROTATION_INTERVAL,
     );
     const allowedAt = refillAt - ROTATION_BURST * ROTATION_INTERVAL;
     if (ctx.now < allowedAt) refuse("STILL_WAITING", { until: Nanos.of(allowedAt) });
+
     admit(ctx, { participant, key: newKey, proof, replaces: key });
     // A rotation that never completes counts too, because every node keeps the lane of its key.
-    for (const it of [key, newKey]) {
-      ctx.put(validators, it, { ...ctx.require(validators, it), rotationsRefillAt: refillAt });
+    for (const rotatedKey of [key, newKey]) {
+      ctx.put(validators, rotatedKey, {
+        ...ctx.require(validators, rotatedKey),
+        rotationsRefillAt: refillAt,
+      });
     }
   },
 });
@@ -254,12 +262,15 @@ export const setRecoveryKey = operation({
     // K-1: an endorsement stays valid while its validator key is in the set, so a second one could not revoke it.
     check(record.recovery === undefined, "DUPLICATE");
     check(chain.isRegistrableKey("ed25519", recoveryKey), "KEY_INVALID");
+
     // K-1: a recovery identifies each operator by its recovery key.
     const others = readMembers(ctx).filter((it) => !equalBytes(it.participant, record.participant));
     check(!others.some((it) => isSameId(recoveryKeyOf(it), recoveryKey)), "KEY_USED");
+
     const message = chainDigest(chain, "endorsement", recoveryKey);
     const item = { algorithm: "ed25519", publicKey: key, message, signature: endorsement } as const;
     check(chain.verifier.verify(item), "POSSESSION_UNPROVEN");
+
     ctx.put(validators, key, {
       ...record,
       recovery: { key: recoveryKey, endorsement },

@@ -113,10 +113,12 @@ export const approve = operation({
     const { company, requester } = record;
     check(ctx.opIndex === 0, "NOT_PERMITTED", { reason: "an approval must be the first operation" });
     requireApprover(ctx);
+
     const staff = staffOf(ctx, company, requester, ctx.now);
     const delegation = ctx.get(delegations, { from: company, to: requester });
     const isStaff = delegation !== undefined && equalBytes(delegation.id, record.delegation);
     check(staff !== undefined && isStaff, "WRONG_STATUS", { reason: "the requester has left the staff" });
+
     // A managed account has no status.
     const status = ctx.get(participants, requester)?.status;
     check(status !== "CLOSED", "CLOSED");
@@ -124,6 +126,7 @@ export const approve = operation({
       reason: "the requester is suspended",
     });
     if (ctx.delegate !== undefined) requireSecondPerson(ctx, requester, staff, ctx.delegate);
+
     decide(ctx, id, record, "APPROVED");
     ctx.continueApproved(record, staff.roles);
   },

@@ -37,11 +37,13 @@ export function mayRecover(
 ): boolean {
   const participant = ctx.require(participants, account);
   if (!isAdmitted(participant)) return true;
+
   const { recoveryCode } = participant;
   if (recoveryCode !== undefined && signature !== undefined) {
     const message = recoveryCodeDigest(ctx.chain, account, key);
     return ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: recoveryCode, message, signature });
   }
+
   const known = ctx.get(knownPayers, account);
   if (!known?.isConfirmed || !isSameId(known.recovers, key.subarray(0, KEY_FINGERPRINT_BYTES))) return false;
   // L-94: a payment earlier in the same transaction would let the registrar measure the balance for free.

@@ -41,9 +41,11 @@ export const admitCustomer = operation({
     const by = ctx.acting;
     requireRole(ctx, by, "registrar");
     countAdmission(ctx);
+
     const id = ctx.newId("acct");
     const binding = firstKeyBinding({ legalDigest: digest, name: undefined, country }, by);
     claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id }, binding, proof });
+
     // Hashed again, so that an account that is verified later cannot have the legal digest of a business.
     const profile = {
       key,

@@ -252,6 +252,7 @@ export const recover = operation({
   run(ctx, { participant: id, key, proof, codeProof }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
+
     const { status, recovery, recoveryBarredUntil } = requireNotClosed(ctx, id);
     // I-13: recovering the fund's key would give a registrar control of the fund.
     check(status !== "FUND" && recovery === undefined, "WRONG_STATUS", {
@@ -259,9 +260,11 @@ export const recover = operation({
     });
     check(recoveryBarredUntil === undefined || ctx.now > recoveryBarredUntil, "COOLDOWN");
     check(mayRecover(ctx, id, key, codeProof), "RECOVERY_UNPROVEN");
+
     // Register the key now so that it cannot be registered for anything else during the delay.
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
+
     const due = fromNow(ctx, "recoveryCooldown");
     // A recovery key set by a thief would survive the recovery and could replace the new key.
     dropPendingRecoveryKey(ctx, id);
@@ -317,6 +320,7 @@ export const recoverSecond = operation({
   run(ctx, { participant: id, key }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
+
     const recovery = requireRecovery(ctx, id);
     check(recovery.second === undefined, "WRONG_STATUS", {
       reason: "the recovery is already confirmed",
@@ -324,9 +328,11 @@ export const recoverSecond = operation({
     check(ctx.now <= recovery.due, "DEADLINE_PASSED");
     // The second registrar vouches for this specific key, not for whichever recovery is in progress.
     check(equalBytes(recovery.key, key), "KEY_MISMATCH");
+
     // I-4: a third registrar must not be able to prevent every recovery by affiliating the other two.
     requireImpartial(ctx, recovery.registrar, ctx.acting);
     requireImpartial(ctx, ctx.acting, recovery.registrar);
+
     const due = fromNow(ctx, "recoveryDelay");
     advanceRecovery(ctx, id, { ...recovery, second: ctx.acting, due });
     ctx.emit(recoverySeconded, { participant: id, by: ctx.acting, due });

@@ -116,6 +116,7 @@ export const registerParticipant = operation({
     } else {
       requireRole(ctx, ctx.acting, "registrar");
     }
+
     const by = isSelfRegistration ? undefined : ctx.acting;
     const id = ctx.newId("acct");
     const binding = firstKeyBinding({ legalDigest, name, country, recovery }, by);
@@ -124,6 +125,7 @@ export const registerParticipant = operation({
     if (recovery !== undefined) {
       claimKey(ctx, { algorithm: "ed25519", ...recovery, record, binding: recoveryKeyBinding(key) });
     }
+
     const status = isSelfRegistration ? "UNVERIFIED" : "VERIFIED";
     const memberSince = isSelfRegistration ? undefined : ctx.now;
     const fields = { key, legalDigest, name, country, status, registrar: by, memberSince } as const;
@@ -149,11 +151,13 @@ export const verifyParticipant = operation({
     check(status === "UNVERIFIED" || status === "ADMITTED", "WRONG_STATUS", {
       expected: "UNVERIFIED or ADMITTED",
     });
+
     // I-17: another registrar would gain the power to suspend the customer, and to recover it without proof (I-28).
     if (status === "ADMITTED") requireActing(ctx, admittedBy);
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
+
     addCustomerStorage(ctx, id, -(ctx.get(storageUsage, id) ?? 0));
     updateParticipant(ctx, id, { status: "VERIFIED", registrar: ctx.acting, memberSince: ctx.now });
     indexName(ctx, ctx.chain, id, name);
@@ -199,6 +203,7 @@ function addRole(
 ): void {
   const participant = by === undefined ? requireCandidate(ctx, id) : requireVerified(ctx, id);
   const { registrar, importsFrom, roles } = participant;
+
   // L-101: another registrar could otherwise grant the role first, and so choose when the import allowance starts.
   const isTakeover =
     by !== undefined &&
@@ -206,6 +211,7 @@ function addRole(
     roles.some((it) => it.role === role && !isSameId(it.by, by));
   check(isTakeover || !hasRole(participant, role, ctx.now), "DUPLICATE");
   if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
+
   const others = roles.filter((it) => it.role !== role);
   updateParticipant(ctx, id, { roles: [...others, { role, by, until }] });
   if (registrar !== undefined && by !== undefined && PART_OWNER_ROLES.includes(role)) {
@@ -371,13 +377,17 @@ export const affiliate = operation({
     if (equalBytes(ctx.acting, participant)) requireConsent(ctx, other, consent);
     else if (equalBytes(ctx.acting, other)) requireConsent(ctx, participant, consent);
     else requireRole(ctx, ctx.acting, "registrar");
+
     const hasConsent = includesId([participant, other], ctx.acting);
     const first = soleRegistrar(ctx, "unconfirmedAffiliates", participant, other);
     if (first === undefined) {
       check(!includesId(affiliates, other), "DUPLICATE");
       addAffiliate(ctx, participant, other);
       addAffiliate(ctx, other, participant);
-    } else check(hasConsent || isImpartial(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
+    } else {
+      check(hasConsent || isImpartial(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
+    }
+
     const isConfirmed = hasConsent || first !== undefined;
     setSoleRegistrar(ctx, "unconfirmedAffiliates", participant, other, isConfirmed ? undefined : ctx.acting);
     ctx.emit(affiliated, { participant, other, by: ctx.acting });
@@ -525,6 +535,7 @@ export const suspendParticipant = operation({
     // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
     const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
     check(isCooledDown, "COOLDOWN");
+
     const term = ctx.parameter("suspensionTerm");
     const until = addNanos(ctx.now, term);
     imposeSuspension(ctx, id, until, ctx.acting);
@@ -600,11 +611,13 @@ export const closeParticipant = operation({
     });
     // The engine lets a recovery key sign during a suspension (I-5).
     check(status !== "SUSPENDED", "NOT_PERMITTED", { reason: "the account is suspended" });
+
     const { openObjects, dependents } = usageOf(ctx, id);
     const balances = countBalances(ctx, id);
     const isUnused = openObjects === 0 && balances === 0 && dependents === 0 && recovery === undefined;
     const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
     check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, dependents });
+
     clearPreviousKey(ctx, id);
     dropPendingRecoveryKey(ctx, id);
     revokeDelegationsOf(ctx, id);

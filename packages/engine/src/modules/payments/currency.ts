@@ -153,18 +153,22 @@ export const mint = operation({
     check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
     const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
+
     if (source !== undefined) recordCredit(ctx, code, source.id, to, amount);
     // BK-11: only a credit counts against the daily limit.
     else check(ctx.via === "key", "NOT_PERMITTED", { reason: "a session can mint only a bank credit" });
+
     // BK-2: anyone can pay into any account, so a small payment must not decide whose account it is.
     const payee = { account: to, currency: code };
     if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0)) {
       ctx.put(payerAccounts, payee, { payer: source.payer, amount });
     }
+
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
     const supply = changeSupply(ctx, code, amount);
     if (supply > currency.attested) refuse("RESERVES_EXCEEDED", { supply, attested: currency.attested });
+
     credit(ctx, to, code, amount);
     recordPayingCustomer(ctx, to);
     if (source !== undefined) recordPayer(ctx, payee, amount, source);

@@ -125,6 +125,7 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
     isOwn || ctx.via === "timer" || isGoverned(ctx, account),
     "an operation must debit only its sender: have the payer fund a hold in advance",
   );
+
   if (ctx.require(currencies, currency).paused) refuse("CURRENCY_PAUSED");
   const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
@@ -136,6 +137,7 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
       isHolder ? { free: balance.free, amount, currency } : { account, amount, currency },
     );
   }
+
   // L-8: spending limits apply only to the sender's own account. Other debits were authorised earlier.
   if (isOwn) ctx.spend(currency, amount);
   return balance;
@@ -302,6 +304,7 @@ export function creditHold(
     before.currency === currency && amount > 0,
     "money moved between holds must be a positive amount in the same currency",
   );
+
   const key = { account: before.payer, currency };
   const balance = balanceAt(ctx, key);
   putBalance(ctx, key, balance, { ...balance, held: addAmounts(balance.held, amount) });

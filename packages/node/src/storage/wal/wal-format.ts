@@ -52,7 +52,7 @@ export function encodeSegmentHeader(segment: number, { chainId, size }: SegmentH
   return sector;
 }
 
-/** Undefined if the header is damaged. */
+/** Reads the chain id and the size from the start of a segment file. Returns undefined if the header is damaged. */
 export function decodeSegmentHeader(
   segment: number,
   file: Uint8Array,
@@ -184,6 +184,7 @@ export class CommitBuffer {
     view.setUint32(HEAD_SEGMENT_AT, header.head.segment);
     view.setUint32(LENGTH_AT, length);
     view.setUint8(ENDS_AT, header.endsSegment ? 1 : 0);
+
     const size = sectorCount * SECTOR_BYTES;
     const sectors = size > REUSED_BYTES ? new Uint8Array(size) : this.reusedSectors.subarray(0, size);
     sectors.fill(0, size - SECTOR_BYTES);
@@ -196,6 +197,7 @@ export class CommitBuffer {
       sectors.set(part, payloadAt + SECTOR_FIELDS_BYTES);
       sealFrame(sectors, i * SECTOR_BYTES, SECTOR_PAYLOAD_BYTES, seedOf(segment, first + i));
     }
+
     this.data = this.reusedData;
     this.length = ITEMS_AT;
     return sectors;

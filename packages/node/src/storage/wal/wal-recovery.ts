@@ -110,8 +110,8 @@ export class WalRecovery {
       for (const record of records.slice(Math.max(0, head.position - position))) this.records.push(record);
       // A copy, so that one pending body does not keep its whole commit in memory.
       for (const body of bodies) this.bodies.set(bytesToKey(this.chain.hasher.sha256(body)), body.slice());
-      for (const it of chunks) {
-        this.inlineChunks.set(bytesToKey(it.subarray(0, DIGEST_BYTES)), it.slice(DIGEST_BYTES));
+      for (const chunk of chunks) {
+        this.inlineChunks.set(bytesToKey(chunk.subarray(0, DIGEST_BYTES)), chunk.slice(DIGEST_BYTES));
       }
     }
   }

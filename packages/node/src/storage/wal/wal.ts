@@ -140,11 +140,13 @@ export class Wal implements WalPort {
       const { records, chunks } = this.codec.encode(record);
       for (const bytes of records) this.addRecord(bytes);
       this.nextPosition = position + records.length;
-      for (const it of this.chunks.add(chunks, position, this.inlineChunkBytesMax)) {
-        this.open.add(CHUNK_ITEM, concatBytes(it.digest, it.bytes()));
+      for (const chunk of this.chunks.add(chunks, position, this.inlineChunkBytesMax)) {
+        this.open.add(CHUNK_ITEM, concatBytes(chunk.digest, chunk.bytes()));
       }
       this.hasOpenCheckpoint = true;
-    } else this.codec.withEncodedEntry(record, this.addRecord);
+    } else {
+      this.codec.withEncodedEntry(record, this.addRecord);
+    }
     this.schedule();
     return position;
   }
@@ -251,12 +253,14 @@ export class Wal implements WalPort {
 
   private async commit(): Promise<void> {
     if (this.hasFailed) return;
+
     const { truncateAt, segments, chunks, hasOpenCheckpoint } = this;
     this.hasOpenCheckpoint = false;
     this.truncateAt = undefined;
     if (truncateAt !== undefined) this.head = segments.headAt(truncateAt);
     const commit = segments.prepare(this.open, this.openPosition, this.nextPosition, this.head);
     this.openPosition = this.nextPosition;
+
     try {
       // N-385: a checkpoint must never be durable without its chunks.
       if (hasOpenCheckpoint) await chunks.write();
@@ -265,6 +269,7 @@ export class Wal implements WalPort {
       this.fail(error);
       return;
     }
+
     if (commit.nextSegmentAt !== undefined) this.runInBackground(() => segments.createSpare());
     if (truncateAt !== undefined) this.deleteObsolete();
   }
