@@ -106,7 +106,7 @@ const validatorVersion = tuple({
 });
 export type ValidatorVersion = ValueOf<typeof validatorVersion>;
 
-/** N-373. */
+/** N-373: the active, scheduled and supported ledger versions, and how ready the validators are to upgrade. */
 export const versionsResponse = tuple({
   /** The ledger version of the latest executed block. */
   active: ledgerVersion,
@@ -282,7 +282,7 @@ const viewChange = tuple({
 });
 export type ViewChange = ValueOf<typeof viewChange>;
 
-/** N-535. */
+/** N-535: a summary of the node and its network in one response. */
 export const overviewResponse = tuple({
   status: statusResponse,
   /** This node's time. */

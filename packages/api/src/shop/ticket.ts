@@ -5,7 +5,7 @@ export function ticketMediaType(currency: string, amount: number): string {
   return `application/vnd.touchmark.checkout;currency=${currency};amount=${amount}`;
 }
 
-/** Undefined for a file that is not a ticket. */
+/** Reads the price from a ticket's media type. Returns undefined for a file that is not a ticket. */
 export function ticketPrice(mediaType: string) {
   const [, currency = "", digits] = /;currency=(.+);amount=(\d+)$/.exec(mediaType) ?? [];
   const amount = Number(digits);

@@ -125,14 +125,17 @@ export class Authenticator {
     if (this.open(challenge)?.kind !== "challenge" || this.used.has(bytesToKey(challenge))) {
       throw new Problem("CHALLENGE_INVALID");
     }
+
     const message = signInDigest(nativeHasher, { ...node, challenge }, host);
     // The signature is checked first, so that only the key's holder learns why the key is denied.
     if (!nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature })) {
       throw new Problem("SIGN_IN_SIGNATURE", `This node expects a signature for the host name ${host}.`);
     }
+
     const caller = this.resolveKey(key);
     if (isRejection(caller)) throw new Problem("SIGN_IN_DENIED", DENIALS[caller.code]);
     const { participant } = caller;
+
     this.markUsed(bytesToKey(challenge), bytesToKey(key));
     const sessionGeneration = this.generationOf(participant);
     const claim = { key, sessionGeneration, isLimited: caller.kind === "limited" };
@@ -182,16 +185,19 @@ export class Authenticator {
   private callerOf(authorization: string | undefined): Caller | Problem {
     if (authorization === undefined || this.access === "public") return ANONYMOUS;
     const text = BEARER.exec(authorization)?.[1] ?? "";
+
     if (text.startsWith(API_KEY_PREFIX)) {
       return this.apiKeys.has(apiKeyDigest(text))
         ? OPERATOR
         : new Problem("API_KEY_INVALID", "", ASK_FOR_TOKEN);
     }
+
     const bytes = hexToBytes(text);
     const claim = bytes && this.open(bytes);
     if (claim?.kind !== "token") return new Problem("TOKEN_INVALID", "", ASK_FOR_TOKEN);
     const caller = this.resolveKey(claim.key);
     if (isRejection(caller)) return new Problem("TOKEN_INVALID", DENIALS[caller.code], ASK_FOR_TOKEN);
+
     // A suspension increments the generation, so reinstating the participant does not revive its tokens.
     const isCurrent = this.generationOf(caller.participant) === claim.sessionGeneration;
     // A rotated key becomes limited, and its open event streams must end.
@@ -233,7 +239,7 @@ export class Authenticator {
     return concatBytes(bytes, this.mac(bytes));
   }
 
-  /** Undefined unless this process sealed the claim and it has not expired. */
+  /** Returns the claim in a challenge or token, provided that this process sealed it and it has not expired. */
   private open(sealed: Uint8Array): Claim | undefined {
     if (sealed.length <= MAC_BYTES) return undefined;
     const bytes = sealed.subarray(0, -MAC_BYTES);

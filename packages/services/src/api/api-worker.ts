@@ -37,8 +37,10 @@ const { promise: started, resolve: setStarted } = Promise.withResolvers<{
   metricsServer: HttpServer;
 }>();
 let index: IndexThread | undefined;
-const readFile: ReadFile = async (digest, bytesMax) =>
-  await (await started).server.service.files.readByDigest(digest, bytesMax);
+const readFile: ReadFile = async (digest, bytesMax) => {
+  const { server } = await started;
+  return await server.service.files.readByDigest(digest, bytesMax);
+};
 
 const link = connectToNode(workerPort(), connectToProver(proofPort), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {

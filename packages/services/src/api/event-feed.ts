@@ -168,11 +168,13 @@ export class EventFeed {
     const { finality, limits } = this.options;
     const { pages } = this;
     if (height > finality.finalHeight) throw new Problem("CURSOR_AHEAD");
+
     const count = pages.countOf(height);
     const next = Height.of(height + 1);
     const isNextPruned = next <= finality.finalHeight && pages.countOf(next) === undefined;
     if (count === undefined || isNextPruned) throw new Problem("CURSOR_PRUNED");
     if (index > count) throw new Problem("CURSOR_AHEAD");
+
     const clients = [...this.subscribers].map((it) => it.options);
     const fromAddress = clients.filter((it) => it.address === address).length;
     if (fromAddress >= limits.subscribersPerClient) {

@@ -44,6 +44,11 @@ class BloomFilter {
   }
 }
 
+/**
+ * Rules out, without reading the disk, that a recent final block contains a transaction. A Bloom filter cannot
+ * delete entries, so a new filter starts after each TTL and only the previous one is kept. Together they hold every
+ * txid of the added blocks whose horizon is after the older filter's `since`.
+ */
 export class FinalTxidFilter {
   private readonly ttl: Duration;
   /** At most two, oldest first. */
@@ -181,11 +186,13 @@ export class FinalityTracker {
 
   final(height: Height, certificate: FinalityCertificate): void {
     if (height <= this.finalHeight) return;
+
     this.certificates.set(height, certificate);
     this.certificates.delete(height - CACHED_CERTIFICATES);
     const before = this.finalHeight;
     this.finalHeight = height;
     this.isStalled = false;
+
     const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
     for (let at = before + 1; at <= height && (isSmallStep || !this.waiters.isEmpty); at++) {
       const block = unlessDamaged(() => this.chain.block(Height.of(at)));
@@ -195,6 +202,7 @@ export class FinalityTracker {
       this.activity.add(block);
       if (!this.waiters.isEmpty) unlessDamaged(() => this.resolveFinal(block));
     }
+
     const horizon = this.waiters.isEmpty ? undefined : unlessDamaged(() => this.horizon);
     if (horizon !== undefined) this.waiters.expire(horizon);
     for (const listener of this.listeners) listener();

@@ -28,6 +28,7 @@ function summaryOf(
   const body = chain.body(txid);
   // N-49: the block was pruned during the read.
   if (found === undefined || body === undefined) return [];
+
   const common = { txid, height: found.height, time, status: statusOfCode(found.receipt.refusal?.code) };
   countDecoded(body.length);
   const transaction = service.decode(body);
@@ -35,6 +36,7 @@ function summaryOf(
   if (transaction === undefined || !(viewer.seesEverything || viewer.isSenderOf(transaction))) {
     return [{ ...common, participant: undefined, operations: [] }];
   }
+
   const participant = transaction.for ?? holderOfKey(chain.view, transaction.sender);
   return [{ ...common, participant, operations: transaction.ops.map((it) => it.kind) }];
 }
@@ -53,8 +55,8 @@ export function recentTransactions(
     const transactions = chain.block(Height.of(height))?.transactions ?? [];
     let start = Math.min(transactions.length, height === before?.height ? before.index : transactions.length);
     const wanted = transactions.slice(Math.max(0, start - (limit - items.length)), start);
-    for (const it of budget.take(wanted.reverse())) {
-      items.push(...summaryOf(service, viewer, it));
+    for (const transaction of budget.take(wanted.reverse())) {
+      items.push(...summaryOf(service, viewer, transaction));
       start--;
     }
     const hasMore = start > 0 || height > oldest;

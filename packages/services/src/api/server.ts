@@ -212,11 +212,13 @@ export class ApiServer {
       limits: options.limits ?? API_LIMITS,
       fallback: (request, reply) => server.serveWebApp(request, reply),
     });
+
     const server: ApiServer = new ApiServer(options, http);
     server.addRoutes(routes);
     const channels = new ChannelMetrics(server.metrics, { chain, anchorTimeout: options.anchorTimeout });
     // Damaged data must not hide the other metrics, one of which reports the damage.
     server.metrics.beforeScrape(() => channels.update(wallClock()).catch(ignoreDamage));
+
     await http.listen(options.listen);
     return server;
   }

@@ -136,13 +136,21 @@ export class Service {
   ): Promise<readonly BatchItem[]> {
     const { finality } = this;
     if (finality.halted !== undefined) throw new Problem("NODE_HALTED", finality.halted);
+
     const submissions = transactions.map((bytes) => this.parseHeader(bytes));
     const outcomes = submissions.map((it) => this.finalOutcome(it));
     const pending = submissions.filter((_, at) => outcomes[at] === undefined);
     const results =
       wait === "final" ? await this.waitWithinLimit(pending, address) : await this.admit(pending, address);
+
+    // The results fill the gaps among the known outcomes, in order.
+    const items: BatchItem[] = [];
     let next = 0;
-    return outcomes.map((it) => it ?? results[next++] ?? BUSY);
+    for (const outcome of outcomes) {
+      items.push(outcome ?? results[next] ?? BUSY);
+      if (outcome === undefined) next++;
+    }
+    return items;
   }
 
   /** N-68: Reads only the header. Full decoding is wasted on transactions rejected under overload. */

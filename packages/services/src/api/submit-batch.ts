@@ -60,6 +60,9 @@ export function unpackResults(
   return transactions.map(({ txid }, index): SubmitResult => {
     if (statuses[index] === STATUSES.received) return { status: "received", txid };
     if (statuses[index] === STATUSES.busy) return { status: "busy" };
-    return { status: "rejected", code: must(codes[rejected++], "the code of a rejected transaction") };
+
+    const code = must(codes[rejected], "the code of a rejected transaction");
+    rejected++;
+    return { status: "rejected", code };
   });
 }

@@ -28,19 +28,25 @@ export class Custodian {
     this.options = options;
   }
 
-  /** Undefined if the request is unknown, not final or expired, or this node lacks the custodian's key. */
+  /**
+   * Returns the custodian's share of the file's key, encrypted to the request's recipient. Returns undefined if the
+   * request is unknown, not final or expired, or if this node lacks the custodian's key.
+   */
   async respond(id: Id<"freq">, custodian: Id<"acct">): Promise<ShareResponse | undefined> {
     const { chainId, keys, state, whenFinal, now } = this.options;
     const request = state.get(fileRequests, id);
     if (request === undefined) return undefined;
+
     const file = state.get(files, request.file);
     const custody = state.get(fileCustody, request.file);
     const share = custody?.shares.find((it) => equalBytes(it.custodian, custodian));
     const key = share && keys.find((it) => equalBytes(it.publicKey, share.key));
     if (file === undefined || share === undefined || key === undefined) return undefined;
+
     // F-11: a request for the previous bytes must not open the new ones.
     if (request.at < file.registeredAt) return undefined;
     if (!(await whenFinal()) || now() > request.until) return undefined;
+
     const binding = { chainId, registrant: file.registrant, digest: file.digest };
     const release = { binding, share, recipient: request.recipient };
     return await this.cached(

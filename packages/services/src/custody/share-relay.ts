@@ -23,7 +23,7 @@ export const RELAYS_PER_PEER_MAX = 4;
 export interface ShareRelayOptions {
   readonly state: StateView;
   readonly custodian: Pick<Custodian, "respond">;
-  /** Undefined if the peer is not connected, fails or does not respond in time. */
+  /** Resolves to the peer's response, or to undefined if the peer is not connected, fails or is too slow. */
   request(to: PeerKey, body: Uint8Array): Promise<Uint8Array | undefined>;
 }
 

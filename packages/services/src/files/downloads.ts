@@ -24,7 +24,10 @@ export class Downloads {
     this.options = options;
   }
 
-  /** Undefined if no node has the file. A part of a large file is not verified. */
+  /**
+   * Streams a range of a file from this node's copy or from a peer. Returns undefined if no node has the file. A
+   * part of a large file is not verified.
+   */
   async open(file: Content, range: ByteRange): Promise<Chunks | readonly Uint8Array[] | undefined> {
     const { local, peers, onMissing } = this.options;
     if (file.size <= SMALL_FILE_BYTES) {

@@ -31,7 +31,7 @@ export class LocalCopies {
     this.options = options;
   }
 
-  /** False if the store fails, so that the node serves the file from its peers. */
+  /** Whether this node has a copy that it may serve. A store that fails counts as none, so that peers are used. */
   async has(content: Content): Promise<boolean> {
     const { store, blocked, telemetry } = this.options;
     if (blocked.has(content.digest)) return false;
@@ -53,7 +53,9 @@ export class LocalCopies {
         telemetry.corrupt.inc({ source: "store" });
         telemetry.log("warn", "deleting a corrupt copy of a file", { file: nameOf(content) });
         await store.remove(content);
-      } else telemetry.failed(error);
+      } else {
+        telemetry.failed(error);
+      }
       throw error;
     }
   }

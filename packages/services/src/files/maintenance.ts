@@ -101,12 +101,14 @@ export class Maintenance {
       signal.throwIfAborted();
       await throttle.wait(bytes);
     };
+
     const result = { files: 0, corrupt: 0, unreadable: 0 };
     const report = throttled((step) => telemetry.log("info", "scrubbing the file store", { step }));
     for await (const content of store.list()) {
       // One unreadable file must not end the scrub. `read` has reported the error.
       const isGood = await isIntact(local.read(content), afterChunk).catch(() => undefined);
       signal.throwIfAborted();
+
       result.files++;
       report(`verified ${result.files} files`);
       if (isGood === undefined) result.unreadable++;
@@ -114,6 +116,7 @@ export class Maintenance {
       result.corrupt++;
       this.sweepSoon();
     }
+
     await mkdir(dirname(scrubMarker), OWNER_ONLY_DIRECTORY);
     await writeFile(scrubMarker, `${new Date().toISOString()}\n`);
     if (result.files > 0) telemetry.log("info", "file scrub complete", result);

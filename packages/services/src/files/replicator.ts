@@ -64,9 +64,10 @@ export class Replicator {
 
   private async fetch(file: Content): Promise<void> {
     const { local, blocked, peers, partials, signal, replicates, onIncomplete } = this.options;
-    if (signal.aborted || blocked.has(file.digest) || !(await replicates()) || (await local.has(file))) {
-      return;
-    }
+    if (signal.aborted || blocked.has(file.digest)) return;
+    if (!(await replicates())) return;
+    if (await local.has(file)) return;
+
     const holders = await peers.holders(file);
     for (const peer of holders) {
       const isResumed = (await partials.sizeOf(nameOf(file))) > 0;

@@ -92,7 +92,8 @@ export class S3Store implements FileStore {
   }
 
   async remove(content: Content): Promise<void> {
-    await (await this.send({ method: "DELETE", content, accepts: [NOT_FOUND] })).body?.cancel();
+    const response = await this.send({ method: "DELETE", content, accepts: [NOT_FOUND] });
+    await response.body?.cancel();
   }
 
   async *list(): AsyncIterable<Content> {

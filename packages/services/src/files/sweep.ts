@@ -76,9 +76,13 @@ async function removeGarbage(
   await local.sweeping(async (remove) => {
     const registered = copies.filter((it) => !blocked.has(it.digest) && ledger.isRegistered(it));
     const needed = new Set(replicates ? registered : await offer(parts, registered));
-    for (const it of copies) {
-      const isGarbage = blocked.has(it.digest) || (isCaughtUp && !needed.has(it));
-      if (!(isGarbage && (await remove(it)))) remaining.push(it);
+    for (const copy of copies) {
+      const isGarbage = blocked.has(copy.digest) || (isCaughtUp && !needed.has(copy));
+      if (isGarbage) {
+        const isRemoved = await remove(copy);
+        if (isRemoved) continue;
+      }
+      remaining.push(copy);
     }
   });
   // The lookups are synchronous, so requests run only if the sweep yields.

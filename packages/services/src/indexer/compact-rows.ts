@@ -107,7 +107,9 @@ export function eventRow(
     if (id !== undefined && shape.kind === "id" && ids.length < EVENT_ID_COLUMNS.length) {
       ids.push(id);
       members.push(member);
-    } else others[name] = toJson(schema, value);
+    } else {
+      others[name] = toJson(schema, value);
+    }
   }
   const rest = JSON.stringify(others).slice(1);
   const template = `{${members.join(",")}${ids.length > 0 && rest !== "}" ? "," : ""}`;

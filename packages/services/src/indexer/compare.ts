@@ -233,7 +233,9 @@ function firstDifference(stored: readonly Row[], expected: readonly Row[]): stri
   ] as const) {
     for (const text of rows.map(textOf)) surplus.set(text, (surplus.get(text) ?? 0) + step);
   }
-  const [extra, missing] = [1, -1].map((sign) => [...surplus].find(([, it]) => Math.sign(it) === sign)?.[0]);
+
+  const extra = [...surplus].find(([, count]) => count > 0)?.[0];
+  const missing = [...surplus].find(([, count]) => count < 0)?.[0];
   const findings = [extra && `has the unexpected row ${extra}`, missing && `lacks the row ${missing}`];
   return findings.filter((it) => it !== undefined).join(", and ") || undefined;
 }

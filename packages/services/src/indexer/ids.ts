@@ -14,6 +14,11 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
+/** The kind that an id's text names. An id is Bech32m, whose separator "1" never occurs in the data after it. */
+export function kindPrefixOf(text: string): string {
+  return text.slice(0, text.lastIndexOf("1"));
+}
+
 const CACHED_TEXTS_MAX = 16_384;
 const cachedTexts = new Map<string, { readonly kind: IdKind; readonly text: string }>();
 

@@ -21,7 +21,11 @@ function compareDeadlines({ deadline: a = Nanos.max }: PageEntry, { deadline: b 
 }
 
 /** Names a page's entries, and sorts them by section and deadline. Notices and newer records win a tie. */
-async function itemsOf(sql: Sql, group: InboxGroup, entries: readonly PageEntry[]): Promise<InboxItem[]> {
+async function describeEntries(
+  sql: Sql,
+  group: InboxGroup,
+  entries: readonly PageEntry[],
+): Promise<InboxItem[]> {
   const ids = new Set(entries.flatMap((it) => [it.record, it.origin.record]));
   const rows = await queryEach(sql, RECORDS, [...ids]);
   const records = new Map(rows.map((it) => [textIn(it, "id"), it]));
@@ -64,7 +68,7 @@ export async function collectInbox(
 
   for (const group of query.group === undefined ? INBOX_GROUPS : [query.group]) {
     const { entries, cursor } = await readPage(read, { group, cursor: query.cursor, readsKind });
-    items.push(...(await itemsOf(sql, group, entries)));
+    items.push(...(await describeEntries(sql, group, entries)));
     if (cursor !== undefined) next.push({ group, cursor });
   }
 

@@ -39,7 +39,9 @@ function entitiesFrom(key: Uint8Array): readonly IndexedEntity[] {
 }
 
 export async function readIndexState(sql: Sql): Promise<Row | undefined> {
-  return (await hasTable(sql, "index_state")) ? (await sql.query("SELECT * FROM index_state"))[0] : undefined;
+  if (!(await hasTable(sql, "index_state"))) return undefined;
+  const [row] = await sql.query("SELECT * FROM index_state");
+  return row;
 }
 
 /** Whether the database holds an index of this chain that a release with another schema wrote. */
@@ -50,6 +52,7 @@ export async function hasOtherSchema(sql: Sql, chainId: string): Promise<boolean
   return numberIn(stored, "schema_version") !== SCHEMA_VERSION;
 }
 
+/** The database holds the index of another chain. */
 export class ForeignIndexError extends Error {}
 
 export class IndexWriter {
@@ -260,7 +263,7 @@ export class IndexWriter {
     this.scanHeight = height;
   }
 
-  /** False if this final block was pruned a moment ago. The next step finds the gap. */
+  /** Whether the node still has this final block. If it was pruned a moment ago, the next step finds the gap. */
   private hasBlock(height: Height): boolean {
     if (this.chain.outcome(height) !== undefined) return true;
     if (height < this.chain.first) return false;

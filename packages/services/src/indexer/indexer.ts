@@ -54,7 +54,8 @@ export function dialectOf({ url }: Pick<IndexSettings, "url">): Dialect {
 /** Loads only the driver that is in use. */
 export async function openDatabase({ path, url }: IndexSettings): Promise<Database> {
   if (url === "") return (await import("./sqlite.ts")).openSqlite(path);
-  return await (await import("./postgres.ts")).openPostgres(url);
+  const { openPostgres } = await import("./postgres.ts");
+  return await openPostgres(url);
 }
 
 export function isSqliteCorruption(error: unknown): boolean {

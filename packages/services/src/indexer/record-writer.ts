@@ -85,10 +85,12 @@ export async function writeRecords(
   const rows = await queryEach(sql, STORED_RECORDS, [...found.map((it) => it.text), ...missing]);
   const stored = new Map(rows.map((it) => [textIn(it, "id"), it]));
   const removed = missing.filter((it) => stored.has(it));
+
   const sellers = await sellersOf(sql, found);
   const revisions = found.map((it) =>
     revisionOf(it, entriesOf(state, it, sellers.get(it.text) ?? []), stored.get(it.text)),
   );
+
   await writeRecordRows(sql, revisions, removed);
   const listings = revisions.filter((it) => it.hasNewListing);
   const details = revisions.filter((it) => it.hasNewDetails);

@@ -25,8 +25,8 @@ type ByRole = Readonly<Record<string, Id<"acct"> | readonly Id<"acct">[] | undef
 export function partiesByRole(byRole: ByRole): readonly Party[] {
   const parties: Party[] = [];
   for (const [role, named = []] of Object.entries(byRole)) {
-    for (const it of named instanceof Uint8Array ? [named] : named) {
-      parties.push({ participant: accountText(it), role });
+    for (const account of named instanceof Uint8Array ? [named] : named) {
+      parties.push({ participant: accountText(account), role });
     }
   }
   return parties;

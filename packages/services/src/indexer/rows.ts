@@ -77,7 +77,7 @@ function partiesIn(shape: Shape, value: unknown, found: Party[] = []): Party[] {
   return found;
 }
 
-/** Undefined if the record does not exist or is not indexed. */
+/** Derives a record's index rows from the state. Returns undefined if it does not exist or is not indexed. */
 export function rowsOf(state: StateView, { kind, id }: Reference, text: string): RecordRows | undefined {
   const entity = must(indexedEntities().get(kind), "an indexed kind");
   const record = state.get(entity, toId(kind, id));

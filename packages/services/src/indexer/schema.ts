@@ -174,7 +174,8 @@ export async function dropTables(sql: Sql): Promise<void> {
   const cascade = sql.dialect === "postgres" ? "CASCADE" : "";
 
   for (const name of [...Object.keys(viewsIn(sql.dialect)), ...TABLE_NAMES, "design_terms"]) {
-    await sql.query(`DROP ${(await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS"} ${name} ${cascade}`);
+    const kind = (await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS";
+    await sql.query(`DROP ${kind} ${name} ${cascade}`);
   }
 }
 

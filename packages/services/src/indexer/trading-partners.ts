@@ -41,7 +41,7 @@ function transferKey({ record, buyer, height }: Row): string {
 }
 
 /** RT-1: a return changes the owner, but it makes nobody a supplier or a customer. */
-async function salesOf({ sql, state }: Reader, records: readonly string[]): Promise<readonly Row[]> {
+async function findSales({ sql, state }: Reader, records: readonly string[]): Promise<readonly Row[]> {
   const isReturn = (receipt: Row) => {
     const source = textIn(receipt, "source");
     const shipment = source.startsWith("ship1") ? state.get(shipments, storedId("ship", source)) : undefined;
@@ -55,10 +55,10 @@ async function salesOf({ sql, state }: Reader, records: readonly string[]): Prom
 }
 
 /** By record: the other side of the scope's latest purchase and of its latest sale. */
-async function partnersOf(reader: Reader, scope: Scope, records: readonly string[]) {
+async function findLatestPartners(reader: Reader, scope: Scope, records: readonly string[]) {
   const suppliers = new Map<string, Id<"acct">>();
   const customers = new Map<string, Id<"acct">>();
-  for (const row of await salesOf(reader, records)) {
+  for (const row of await findSales(reader, records)) {
     const record = textIn(row, "record");
     const seller = textIn(row, "seller");
     const buyer = textIn(row, "buyer");
@@ -71,7 +71,7 @@ async function partnersOf(reader: Reader, scope: Scope, records: readonly string
 /** Leaves out the lots that the viewer neither may read nor has sold. */
 export async function describeLots(reader: Reader, ids: readonly string[]): Promise<readonly TracedLot[]> {
   const { state, viewer } = reader;
-  const { suppliers, customers } = await partnersOf(reader, scopeOf(viewer, lots), ids);
+  const { suppliers, customers } = await findLatestPartners(reader, scopeOf(viewer, lots), ids);
   return ids.flatMap((text) => {
     const id = storedId("lot", text);
     const supplier = suppliers.get(text);
@@ -94,7 +94,7 @@ export async function withCustomers<T extends { readonly id: Id<"unit">; readonl
 ): Promise<readonly (T & { readonly customer: Id<"acct"> | undefined })[]> {
   const { state, viewer } = reader;
   const scope = scopeOf(viewer, units);
-  const { customers } = await partnersOf(
+  const { customers } = await findLatestPartners(
     reader,
     scope,
     found.map((it) => idToText("unit", it.id)),

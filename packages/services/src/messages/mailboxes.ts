@@ -78,7 +78,10 @@ export class Mailboxes {
     this.quotas = quotas;
   }
 
-  /** Undefined if the store now holds the message. It is synchronous, so concurrent messages cannot pass a quota. */
+  /**
+   * Stores a message, or returns the reason for refusing it. It is synchronous, so concurrent messages cannot pass a
+   * quota.
+   */
   add(message: Envelope, arrival: Arrival): Refusal | undefined {
     const context = this.context();
     const { header } = message;

@@ -86,7 +86,7 @@ function isSignedBy(
   );
 }
 
-/** MS-12 */
+/** MS-12: whether `to` may handle the order messages of `from` now, under an accepted delegation. */
 function handlesOrders({ state, now }: RuleContext, from: Id<"acct">, to: Id<"acct">): boolean {
   const scope = currentDelegation(state, from, to);
   const isSuspended = state.get(participants, to)?.status === "SUSPENDED";
@@ -132,13 +132,16 @@ function fitsTopic({ state }: RuleContext, { topic, from, to, author }: MessageH
   const isToSelf = equalBytes(from, to);
   if (!equalBytes(author, from) && !isOrderTopic(topic.kind)) return false;
   if (topic.kind === "secret" || topic.kind === "block") return isToSelf;
+
   const employer = state.get(managedAccounts, to)?.company;
   if (employer !== undefined) return topic.kind === "orderKeys" && equalBytes(employer, from);
   if (isToSelf || state.get(participants, to) === undefined) return false;
+
   if (topic.kind === "rfq") {
     const buyer = state.get(rfqs, topic.id)?.buyer;
     return buyer !== undefined && [from, to].some((it) => equalBytes(it, buyer));
   }
+
   if (topic.kind !== "order" && topic.kind !== "address") return true;
   const order = state.get(orders, topic.id);
   if (order === undefined) return false;
@@ -245,7 +248,7 @@ function mayServerRead(
   return isParty && kinds.every((it) => it === "address") && state.get(orderOutcomes, order) === undefined;
 }
 
-/** MS-8 */
+/** MS-8: checks that a query is signed, current and by a permitted reader. Returns the refusal, if any. */
 export function checkQuery(context: RuleContext, { query, signature }: SignedQuery): Refusal | undefined {
   const { mailbox, reader, kinds, signedAt } = query;
   const digest = mailboxQueryDigest(context, query);

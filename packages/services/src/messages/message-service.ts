@@ -94,7 +94,11 @@ export class MessageService {
   /** Copies the messages that this validator has missed, and deletes the expired ones. */
   async maintain(): Promise<void> {
     const { isValidator } = await this.options.network.status();
-    if (isValidator) await Promise.all((await this.validatorPeers()).map((it) => this.syncWith(it)));
+    if (isValidator) {
+      const peers = await this.validatorPeers();
+      await Promise.all(peers.map((it) => this.syncWith(it)));
+    }
+
     while (!this.closing.signal.aborted && this.existing()?.expire() === true) await setImmediate();
   }
 

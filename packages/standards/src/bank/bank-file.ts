@@ -73,10 +73,12 @@ export function readBankFile(source: string, bytes: Uint8Array): BankFile {
   requireBankFileSize(source, bytes.length);
   const root = parseXml(source, bytes);
   const reader = new StatementReader(source);
+
   // Some banks wrap the document in an envelope with a header.
   const documents = root.name === "Document" ? [root] : descendants(root, "Document");
   const [document, second] = documents;
   if (second !== undefined) reader.fail(second, "the file has more than one <Document>");
+
   for (const [kind, message, part] of MESSAGES) {
     const element = childAt(document, message);
     if (element === undefined) continue;
@@ -84,6 +86,7 @@ export function readBankFile(source: string, bytes: Uint8Array): BankFile {
     if (statements.length === 0) reader.fail(element, `<${message}> has no <${part}>`);
     return { kind, statements };
   }
+
   const report = childAt(document, "CstmrPmtStsRpt");
   if (report !== undefined) return { kind: "pain.002", rejections: rejectionsOf(report, reader) };
   return reader.fail(root, "expected camt.053, camt.054 or pain.002, in version 2 or later");

@@ -66,7 +66,7 @@ export interface BankStatement {
   readonly transactions: readonly BankTransaction[];
 }
 
-/** Undefined if the amount has more decimals than the currency, or is too large. */
+/** Converts an amount to the currency's minor units. Returns undefined if it has more decimals or is too large. */
 export function toMinorUnits({ value }: BankAmount, decimals: number): number | undefined {
   const scaled = value * 10n ** BigInt(decimals);
   const unit = 10n ** BigInt(BANK_DECIMALS);
@@ -135,6 +135,7 @@ function describe(detail: XmlElement | undefined, entry: XmlElement | undefined,
   };
 }
 
+/** Reads the elements of one bank file. A malformed element throws an error that names the file and the line. */
 export class StatementReader {
   private readonly source: string;
 

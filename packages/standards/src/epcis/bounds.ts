@@ -67,14 +67,13 @@ export function boundsProblem(document: Json): string | undefined {
   for (const { value, name, depth } of values) {
     const problem = problemOf(value, depth);
     if (problem !== undefined) return `the document ${problem}`;
+
     for (const [key, child] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
-      if (
-        values.push({ value: child, name: isJsonArray(value) ? name : key, depth: depth + 1 }) > VALUES_MAX
-      ) {
-        return `the document has more than ${VALUES_MAX} values`;
-      }
+      values.push({ value: child, name: isJsonArray(value) ? name : key, depth: depth + 1 });
+      if (values.length > VALUES_MAX) return `the document has more than ${VALUES_MAX} values`;
     }
   }
+
   const problem =
     values.map((it) => contextProblemOf(it.value)).find((it) => it !== undefined) ?? namesProblemOf(values);
   return problem && `the document ${problem}`;

@@ -51,15 +51,18 @@ const EPC_URN = /^urn:epc:(id|class|idpat):([a-z]+):(\d{6,12})\.(.*)$/;
 function pathOfUrn(urn: string): string | undefined {
   const [, kind, scheme = "", company = "", text] = EPC_URN.exec(urn) ?? [];
   if (text === undefined) return undefined;
+
   // Only a pattern that leaves just the serial number open identifies a class.
   const known = kind === "idpat" ? text.replace(/\.\*$/, "") : text;
   if (kind === "idpat" && known.includes("*")) return undefined;
+
   const value = escapeValue(known);
   const [reference = "", ...others] = value.split(".");
   const rest = others.join(".");
   if (scheme === "giai") return `8004/${company}${value}`;
   if (scheme === "ginc") return `401/${company}${value}`;
   if (scheme === "cpi") return `8010/${company}${reference}${qualifier("8011", rest)}`;
+
   const [digits, toPath] = NUMERIC_SCHEMES.get(scheme) ?? [];
   const isWellFormed = /^\d*$/.test(reference) && company.length + reference.length === digits;
   return isWellFormed ? toPath?.(company, reference, rest) : undefined;

@@ -57,7 +57,7 @@ export function completeEvent(body: EventBody, origin: JsonObject): JsonObject {
   return { ...event, eventID: epcisEventHash(event) };
 }
 
-/** Empty for events that say nothing about physical objects, such as payments. */
+/** Converts a ledger event to EPCIS events. One that says nothing about objects, such as a payment, gives none. */
 export function toEpcisEvents(entry: FeedEvent, chainId: string, facts: LedgerFacts): readonly JsonObject[] {
   const bodies = [handleEvent(MAPPINGS, entry.event, facts) ?? []].flat();
   return bodies.map((it) => completeEvent(it, eventOrigin(entry, chainId)));

@@ -4,16 +4,45 @@ import { MEASUREMENT_TYPES } from "./vocabulary.ts";
 
 const CODES = new Map(
   Object.entries({
-    ...{ nm: "C45", um: "4H", mm: "MMT", cm: "CMT", m: "MTR", kilometres: "KMT" },
-    ...{ ug: "MC", mg: "MGM", g: "GRM", kg: "KGM", t: "TNE", ul: "4G", ml: "MLT", l: "LTR" },
-    ...{ C: "CEL", deg: "DD", mN: "C20", N: "NEW", kN: "B47", "%": "P1", pcs: "H87" },
-    ...{ Pa: "PAL", kPa: "KPA", bar: "BAR", MPa: "MPA", GPa: "A89", hours: "HUR", days: "DAY" },
+    nm: "C45",
+    um: "4H",
+    mm: "MMT",
+    cm: "CMT",
+    m: "MTR",
+    kilometres: "KMT",
+
+    ug: "MC",
+    mg: "MGM",
+    g: "GRM",
+    kg: "KGM",
+    t: "TNE",
+
+    ul: "4G",
+    ml: "MLT",
+    l: "LTR",
+
+    C: "CEL",
+    deg: "DD",
+    mN: "C20",
+    N: "NEW",
+    kN: "B47",
+    "%": "P1",
+    pcs: "H87",
+
+    Pa: "PAL",
+    kPa: "KPA",
+    bar: "BAR",
+    MPa: "MPA",
+    GPa: "A89",
+
+    hours: "HUR",
+    days: "DAY",
   }),
 );
 /** These have no code of their own, and are converted to the unit without the prefix. */
 const THOUSANDTHS = ["mC", "mdeg"];
 
-/** Undefined if the unit has no code. */
+/** Expresses a measure with its unit's UN/CEFACT code. Returns undefined if the unit has no code. */
 export function toCodedMeasure(value: number, unit: string): { value: number; uom: string } | undefined {
   if (THOUSANDTHS.includes(unit)) return toCodedMeasure(value / 1_000, unit.slice(1));
   const uom = CODES.get(unit);

@@ -36,7 +36,7 @@ export function namespacesOf(value: JsonObject): Namespaces {
   return new Map([...Object.entries(STANDARD_PREFIXES), ...declared]);
 }
 
-/** Undefined if the name has no declared prefix. */
+/** Splits `prefix:name` into its namespace and local name. Returns undefined without a declared prefix. */
 export function resolveName(name: string, namespaces: Namespaces) {
   const colon = name.indexOf(":");
   const namespace = colon < 0 ? undefined : namespaces.get(name.slice(0, colon));

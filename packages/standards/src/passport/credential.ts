@@ -60,7 +60,7 @@ export interface CredentialContents {
   readonly party: PassportParty | undefined;
 }
 
-async function issuerOf(
+async function findIssuer(
   source: PassportProof,
   { product, time }: ProvenPassport,
   key: Uint8Array,
@@ -89,7 +89,7 @@ export async function deriveCredential(input: CredentialInput, publicKey: Uint8A
 
   const passport = await readProvenPassport(source, source.subject.unit);
   const { product, time, chainId } = passport;
-  const { party, role } = await issuerOf(source, passport, publicKey, endorsement);
+  const { party, role } = await findIssuer(source, passport, publicKey, endorsement);
 
   const credential = {
     "@context": CONTEXTS,

@@ -53,7 +53,9 @@ export function assertionKey(document: unknown, did: string, keyId: string) {
   const assertions = itemsOf(field(document, "assertionMethod"));
   const referenced = assertions.some(isKeyId) ? itemsOf(field(document, "verificationMethod")) : [];
   const method = [...assertions, ...referenced].find((it) => isKeyId(field(it, "id")));
-  const [curve, x] = ["crv", "x"].map((name) => field(method, "publicKeyJwk", name));
+
+  const curve = field(method, "publicKeyJwk", "crv");
+  const x = field(method, "publicKeyJwk", "x");
   if (curve !== "Ed25519" || typeof x !== "string" || !ED25519_KEY.test(x)) return undefined;
   const publicKey = base64url.decode(x);
   return { publicKey, jwk: jwkOf(publicKey) };

@@ -21,7 +21,7 @@ function invalid(message: string, advice = "Do not rely on this credential. Ask 
   return new InputError(message, advice, "CREDENTIAL_INVALID");
 }
 
-/** Undefined unless the text is a JWS of a credential, and names its key. */
+/** Reads the key id from a credential's JWS header, without verifying it. Any other text gives undefined. */
 function keyIdIn(jwt: string): string | undefined {
   if (jwt.length > CREDENTIAL_BYTES_MAX) return undefined;
   try {

@@ -42,7 +42,9 @@ function divide(dividend: bigint, divisor: bigint): bigint {
 
 function checkRate({ taxBps }: Charge, rateBps: number): void {
   if (taxBps === undefined || taxBps === rateBps) return;
-  const [charged, given] = [taxBps, rateBps].map((it) => decimalText(BigInt(it), DECIMALS_MAX));
+
+  const charged = decimalText(BigInt(taxBps), DECIMALS_MAX);
+  const given = decimalText(BigInt(rateBps), DECIMALS_MAX);
   throw new InputError(
     `the order charged ${charged}% tax, but the parties file has a VAT rate of ${given}%`,
     "Use the order's rate in the parties file.",

@@ -14,7 +14,7 @@ const NAMES = {
   parameter: ({ parameters }) => Object.keys(parameters),
 } satisfies Record<string, (domain: Domain) => readonly string[]>;
 
-/** Undefined if every network has the name. */
+/** The optional domain that declares an operation or keyspace, or undefined if every network has the name. */
 export function optionalDomainOf(kind: "operation" | "keyspace", name: string): string | undefined {
   return DOMAINS.find((it) => it.isOptional && NAMES[kind](it).includes(name))?.name;
 }

@@ -47,7 +47,7 @@ export type EventHandlers<Context, Result> = {
   readonly [Name in EventName]?: (event: EventOf<Name>, context: Context) => Result;
 };
 
-/** Undefined if the event has no handler. */
+/** Calls the handler for the event's kind, and returns its result, or undefined if there is no handler. */
 export function handleEvent<Context, Result>(
   handlers: EventHandlers<Context, Result>,
   event: Named,

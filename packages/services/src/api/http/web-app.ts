@@ -10,7 +10,7 @@ export interface WebSettings {
   readonly directory?: string;
 }
 
-/** Undefined if the web app is disabled. */
+/** The settings that the node serves with the web app, or undefined if the web app is disabled. */
 export function webSettingsOf({
   config,
   genesis,

@@ -68,6 +68,7 @@ export const DASHBOARD_ROUTES: readonly Route[] = [
     const source = { sql: await currentIndex(service), ...presentOf(service), viewer, company };
     const firstDay = Math.max(0, Number(source.now / DAY) - DASHBOARD_DAYS + 1);
     const since = Nanos.of(BigInt(firstDay) * DAY);
+
     const metrics: Dashboard["metrics"][number][] = [];
     const lists: DashboardList[] = [];
     let isComplete = hasBlocksSince(service.chain, since);
@@ -77,10 +78,12 @@ export const DASHBOARD_ROUTES: readonly Route[] = [
       isComplete &&= found.isComplete;
     }
     for (const list of panels.flatMap((it) => it.lists ?? [])) lists.push(await findList(source, list));
+
     return { since, metrics, lists, isComplete };
   }),
   route(getInspectionResults, async (service, { query: { company, version }, viewer }) => {
     viewer.requireSelf(company, PRODUCTION);
-    return await findInspectionResults(await currentIndex(service), service.chain.view, company, version);
+    const sql = await currentIndex(service);
+    return await findInspectionResults(sql, service.chain.view, company, version);
   }),
 ];

@@ -114,7 +114,8 @@ export const RECORD_ROUTES: readonly Route[] = [
     // Preferring another participant's records would show which records name it.
     const isInRole = party && viewer.rightsIn(party)?.reads.includes(entity.name);
     const query = { entity, text: q, party: viewer.seesEverything || isInRole ? party : undefined };
-    return await findNames(await currentIndex(service), service.chain.view, viewer, query);
+    const sql = await currentIndex(service);
+    return await findNames(sql, service.chain.view, viewer, query);
   }),
   route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);

@@ -3,7 +3,7 @@ import { idFromText, isRejection } from "@touchmark/core";
 import { isCustomNumber } from "@touchmark/state";
 import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readHistory } from "../../indexer/history.ts";
-import { indexedEntities } from "../../indexer/ids.ts";
+import { indexedEntities, kindPrefixOf } from "../../indexer/ids.ts";
 import { searchCursor, searchLists } from "../../indexer/lists/search.ts";
 import { isCustom } from "../custom-kinds.ts";
 import { encryptedCursors } from "../encrypted-cursors.ts";
@@ -20,14 +20,15 @@ export const SEARCH_ROUTES: readonly Route[] = [
     return { items, next: cursors.write(next) };
   }),
   route(listHistory, async (service, { path, query: { after, limit }, viewer }) => {
-    const entity = indexedEntities().get(path.id.slice(0, path.id.lastIndexOf("1")));
+    const entity = indexedEntities().get(kindPrefixOf(path.id));
     const id = entity && idFromText(entity.idKind, path.id);
     if (entity === undefined || id === undefined || isRejection(id)) {
       throw new Problem("PARAMETER_INVALID", "`id` must be the full id of a record.");
     }
     const cursors = encryptedCursors(service, eventPosition);
     const query = { entity, id, after: cursors.read(after), limit };
-    const { items, next } = await readHistory(await currentIndex(service), service.chain, viewer, query);
+    const sql = await currentIndex(service);
+    const { items, next } = await readHistory(sql, service.chain, viewer, query);
     return {
       // N-475: a client without the chain's custom modules can read the history of a built-in record.
       items: items.filter((it) => isCustomNumber(entity.number) || !isCustom(it.event)).map(toFeedEvent),

@@ -65,7 +65,7 @@ function parseCursor(after: string | undefined): Cursor | undefined {
  * Relevance has three ranks: the exact title, every word in the title, and the rest. Unlike a score, a rank
  * can be read newest first and abandoned after one page, however many designs match.
  */
-async function ranksOf(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
+async function findRanks(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
   const { q = "", tags, designer, policy, licence, format, sort } = query;
   const words = wordsOf(q);
   const labels = [
@@ -223,7 +223,7 @@ async function hasManyMatches(sql: Sql, { terms, conditions }: Rank): Promise<bo
 
 async function findMatches(sql: Sql, query: DesignQuery, after: Cursor | undefined): Promise<Matches> {
   const found: Cursor[] = [];
-  for (const [at, rank] of (await ranksOf(sql, query)).entries()) {
+  for (const [at, rank] of (await findRanks(sql, query)).entries()) {
     const wanted = query.limit + 1 - found.length;
     if (at < (after?.rank ?? 0) || wanted === 0) continue;
     // A search by price has only one rank.

@@ -42,6 +42,7 @@ function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEnt
   if (!isMe(ctx, financier)) return;
   if (status === "REQUESTED") yield entry("advance.fund", undefined, "The request ends with the order.");
   if (status !== "FUNDED") return;
+
   const order = ctx.require(orders, id);
   const proposal = ctx.get(orderProposals, id);
   const next = new OrderSteps(ctx, id, order);
@@ -51,6 +52,7 @@ function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEnt
   if (next.can("giveEvidence") && order.ruling === undefined) {
     yield about("ordr", id, next.entry("order.giveEvidence"));
   }
+
   if (proposal === undefined || order.proposal?.hasConsent === true) return;
   if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now))) {
     yield entry(

@@ -23,7 +23,7 @@ import type { Service } from "../../api/service.ts";
 import { type AsOf, entryPage, pairPrefix, recordAt } from "../../api/state-queries.ts";
 
 /** Resolves a participant id, or a public key that belonged to the participant at that height. */
-async function participantOf({ chain }: Service, idOrKey: string, query: AsOf): Promise<Id<"acct">> {
+async function resolveParticipant({ chain }: Service, idOrKey: string, query: AsOf): Promise<Id<"acct">> {
   const key = hexToBytes(idOrKey);
   const owner = key === undefined ? undefined : await recordAt(chain, keys, key, query);
   if (owner?.kind === "participant") return owner.id;
@@ -43,7 +43,7 @@ export const IDENTITY_ROUTES: readonly Route[] = [
   }),
   listRoute(listParticipants, participants),
   route(getParticipant, async (service, { path, query }) => {
-    const id = await participantOf(service, path.id, query);
+    const id = await resolveParticipant(service, path.id, query);
     const record = await recordAt(service.chain, participants, id, query);
     if (record === undefined) throw new Problem("RECORD_NOT_FOUND", path.id);
     return { id, record };

@@ -101,7 +101,7 @@ export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
   "batch.reversed": reversal,
 };
 
-/** Undefined for a stated verdict, which has nothing to plot. */
+/** The measured results in an inspection event. A stated verdict has nothing to plot, and gives undefined. */
 function inspectionOf(event: Named, state: StateView) {
   if (isEvent(event, "job.inspected") && event.values.length > 0) {
     const job = state.get(jobs, event.job);

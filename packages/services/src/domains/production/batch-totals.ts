@@ -2,7 +2,7 @@
 import type { BatchTotals, TraceEdge } from "@touchmark/api";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { deliveredLots, outsideDeliveries, type StateView, shipments } from "@touchmark/state";
-import { marks, numberIn, type Row, textIn } from "../../indexer/database.ts";
+import { marks, numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
 import { batchKeyOf, findBatches } from "./batch-lots.ts";
@@ -14,6 +14,10 @@ const QUERY_LOTS_MAX = 200;
 /** These lead to another lot of the same batch. */
 const WITHIN_BATCH: readonly string[] = ["split", "restored", "recovered"];
 
+/** A lot is the source of a flow that leaves it, and the target of one that arrives. */
+type Side = "source" | "target";
+
+/** The totals that a flow raises or lowers by its quantity. */
 type Effects = Partial<Record<keyof BatchTotals, 1 | -1>>;
 type EffectsByKind = Readonly<Partial<Record<TraceEdge["kind"], Effects>>>;
 
@@ -63,7 +67,8 @@ export function outsideDeliveryOf(state: StateView, company: Id<"acct">, lot: Id
   return { partner, item, isSubcontract: token === undefined };
 }
 
-function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: "source" | "target"): Effects {
+/** How a flow changes the totals. Goods that go back to a supplier, or to a subcontractor, have their own effects. */
+function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: Side): Effects {
   const kind = textIn(row, "kind");
   const other = textIn(row, side === "source" ? "target" : "source");
   const among = (all: Readonly<Record<string, Effects | undefined>> | undefined) => all?.[kind];
@@ -77,7 +82,28 @@ function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: "sourc
   return (isSubcontract && among(SUBCONTRACTED)) || usual;
 }
 
-/** The movements out of and into the batch's lots, which it finds from `entries`. Undefined at a limit. */
+/** Sums the company's flows that have one of the lots on this side. `total` counts the rows behind each sum. */
+function sumFlows(sql: Sql, company: Id<"acct">, side: Side, lots: readonly string[], limit: number) {
+  return sql.query(
+    `SELECT kind, source, target, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity, COUNT(*) AS total
+      FROM (SELECT kind, source, target, quantity FROM flows WHERE ${side} IN (${marks(lots)}) AND company = ?
+      LIMIT ?) part GROUP BY kind, source, target`,
+    [...lots, accountText(company), limit],
+  );
+}
+
+/** Whether a flow's target is a lot of the batch with this key. A merge with other goods starts a new batch. */
+function staysInBatch(state: StateView, company: Id<"acct">, key: string, flow: Row): boolean {
+  const kind = textIn(flow, "kind");
+  if (kind !== "merged") return WITHIN_BATCH.includes(kind);
+  return batchKeyOf(state, company, storedId("lot", textIn(flow, "target"))) === key;
+}
+
+/**
+ * Finds all lots of a batch and their flows, by a breadth-first search from `entries`, the lots in which the batch
+ * reached the company. Each lot is queued once, so no flow is counted twice on one side. Merges within the batch are
+ * left out, because they neither consume nor receive goods. Returns undefined at a limit.
+ */
 async function readFlows(
   { sql, state }: Reader,
   company: Id<"acct">,
@@ -86,30 +112,20 @@ async function readFlows(
 ) {
   const lots = new Set(entries);
   const queue = [...entries];
-  const flows: Record<"source" | "target", Row[]> = { source: [], target: [] };
+  const flows: Record<Side, Row[]> = { source: [], target: [] };
   let rowsLeft = FLOW_ROWS_MAX;
 
   while (queue.length > 0) {
     const some = queue.splice(0, QUERY_LOTS_MAX);
     for (const side of ["source", "target"] as const) {
-      const rows = await sql.query(
-        `SELECT kind, source, target, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity, COUNT(*) AS total
-          FROM (SELECT kind, source, target, quantity FROM flows WHERE ${side} IN (${marks(some)}) AND company = ?
-          LIMIT ?) part GROUP BY kind, source, target`,
-        [...some, accountText(company), rowsLeft + 1],
-      );
-
+      // One row more than the limit shows that it was exceeded.
+      const rows = await sumFlows(sql, company, side, some, rowsLeft + 1);
       for (const row of rows) {
         rowsLeft -= numberIn(row, "total");
         flows[side].push(row);
-        const kind = textIn(row, "kind");
-        const target = textIn(row, "target");
-        if (lots.has(target)) continue;
 
-        const isOfBatch =
-          WITHIN_BATCH.includes(kind) ||
-          (kind === "merged" && batchKeyOf(state, company, storedId("lot", target)) === key);
-        if (isOfBatch) {
+        const target = textIn(row, "target");
+        if (!lots.has(target) && staysInBatch(state, company, key, row)) {
           lots.add(target);
           queue.push(target);
         }
@@ -127,7 +143,11 @@ async function readFlows(
   };
 }
 
-/** The batch's lots, including those that are used up or sold, and their movements. Undefined at a limit. */
+/**
+ * Finds the company's lots of the batch to which `lot` belongs, including those that are used up or sold. `source`
+ * has the flows that leave them, and `target` those that arrive. Returns undefined if the company does not know the
+ * batch, or if a limit would make the result incomplete.
+ */
 export async function findBatchFlows(reader: Reader, company: Id<"acct">, lot: Id<"lot">) {
   const [batch] = await findBatches(reader, company, [lot]);
   if (!batch?.isComplete) return undefined;
@@ -136,7 +156,10 @@ export async function findBatchFlows(reader: Reader, company: Id<"acct">, lot: I
   return await readFlows(reader, company, batch.key, entries);
 }
 
-/** Undefined unless they cover the whole batch. */
+/**
+ * Adds up the quantities that entered and left the company's lots of a batch, by cause. Returns undefined if the
+ * movements do not cover the whole batch, because a partial total would look like a true one.
+ */
 export async function findBatchTotals(
   reader: Reader,
   company: Id<"acct">,

@@ -72,14 +72,20 @@ function memberReceipt(search: Search, source: string, supplier: Id<"acct">): re
   ];
 }
 
+/**
+ * Finds the receipts through which a lot's goods reached its owner. It follows the owner's flows backwards from lot
+ * to lot, and stops at each flow that names a partner. `isComplete` is false if a limit was reached.
+ */
 export async function findReceipts(search: Search, id: Id<"lot">) {
   const { sql, state, owner } = search;
   const lot = state.get(lots, id);
   if (lot === undefined || !equalBytes(lot.owner, owner)) return { items: [], isComplete: true };
+
   const maker = lot.batch && state.get(batches, lot.batch)?.maker;
   if (lot.batch && maker && equalBytes(maker, owner)) {
     return { items: outsideReceipt(search, lot.batch), isComplete: true };
   }
+
   // The loop also visits the lots that it adds.
   const ancestors = new Set([idToText("lot", id)]);
   const deliveries = new Map<string, { readonly source: string; readonly partner: string }>();
@@ -91,6 +97,7 @@ export async function findReceipts(search: Search, id: Id<"lot">) {
       else if (source.startsWith("lot1") && ancestors.size < ANCESTORS_MAX) ancestors.add(source);
     }
   }
+
   const items = [...deliveries.values()]
     .slice(0, LOT_RECEIPTS_MAX)
     .flatMap((it) => memberReceipt(search, it.source, storedId("acct", it.partner)));

@@ -29,11 +29,13 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,
   route(listStock, async (service, { query: { owner, part, revisions, ...query }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+
     const sql = await currentIndex(service);
     const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
     const versions = parts?.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
     const range = await eventRange(sql, service.chain, query);
     const page = await findStock(sql, owner, { ...query, range, versions });
+
     const state = service.chain.view;
     const items = page.items.flatMap(({ id, batchKey }) => {
       const record = state.get(lots, id);

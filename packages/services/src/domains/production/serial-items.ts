@@ -68,18 +68,20 @@ export class SerialItems {
     };
   }
 
-  /** Undefined unless the piece was in the lot while the company owned it. */
+  /** Describes one piece of a lot. Returns undefined unless it was in the lot while the company owned the lot. */
   async piece(id: Id<"lot">, position: number, serial: string): Promise<SerialItem | undefined> {
     const { state, viewer } = this.reader;
     const lot = state.get(lots, id);
     if (lot?.batch === undefined || !hasPosition(state.get(initialPositions, id) ?? [], position)) {
       return undefined;
     }
+
     const batch = lot.batch;
     const record = idToText("lot", id);
     const isHeld = this.isCompany(lot.owner) && hasPosition(lot.positions ?? [], position);
     const place = isHeld ? await this.placeOfStock(record, lot) : await this.placeAfter(id, position);
     if (place === undefined) return undefined;
+
     const { version, maker, number: batchNumber } = must(state.get(batches, batch), "the lot's batch");
     const pieces = must(state.get(pieceSeeds, batch), "the batch's pieces");
     const label =
@@ -127,6 +129,7 @@ export class SerialItems {
     const { sql, state } = this.reader;
     const { company } = this;
     const record = idToText("lot", lot);
+
     const delivered = state.get(deliveredLots, { company, lot });
     if (delivered !== undefined) {
       const delivery = this.read(outsideDeliveries, { company, index: delivered.index });
@@ -134,12 +137,14 @@ export class SerialItems {
       const { reference: deliveryNote, sentAt: despatchedAt } = delivery.note;
       return { status: "DELIVERED", outsideCustomer: delivery.partner, deliveryNote, despatchedAt };
     }
+
     const [removal] = await sql.query(
       `SELECT company, kind, target, height, position FROM flows
         WHERE source = ? AND ? BETWEEN first_piece AND first_piece + quantity - 1 ORDER BY height, position LIMIT 1`,
       [record, position],
     );
     if (removal?.["company"] === accountText(company)) return await this.placeOfRemoval(removal);
+
     const exit = await this.lastExit(record, removal);
     if (exit !== undefined) return this.placeOfExit(exit);
     return this.isCompany(state.get(batches, lot)?.maker) ? { status: "UNKNOWN" } : undefined;

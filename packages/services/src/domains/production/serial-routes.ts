@@ -24,12 +24,12 @@ const LISTS_MAX = 128;
 const LISTED_PIECES_MAX = 4 * PIECES_MAX;
 const IS_LISTED = `series = '${LISTED_SERIES}'`;
 
-async function contextOf(service: Service, viewer: Viewer, owner: Id<"acct">) {
+async function requireContext(service: Service, viewer: Viewer, owner: Id<"acct">) {
   viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
   const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
   return { ...reader, service, owner, describe: new SerialItems(reader, service.hasher, owner) };
 }
-type Context = Awaited<ReturnType<typeof contextOf>>;
+type Context = Awaited<ReturnType<typeof requireContext>>;
 
 function piecesOf({ state }: Context, row: Row) {
   return must(state.get(pieceSeeds, storedId("lot", textIn(row, "batch"))), "an indexed batch");
@@ -172,12 +172,14 @@ async function* stockItems(
   const { state, service, describe, owner } = context;
   const record = textIn(row, "record");
   if (row["batch"] === "") return yield await describe.unit(storedId("unit", record));
+
   const id = storedId("lot", record);
   const pieces = piecesOf(context, row);
   const lot = state.get(lots, id);
   const { serials } = pieces;
   // The lot may have been sold since it was indexed.
   if (lot === undefined || !equalBytes(lot.owner, owner)) return;
+
   const positions = firstPositions(lot.positions ?? [], from, count);
   const names =
     serials.kind === "pattern"
@@ -194,7 +196,7 @@ function cursorAt(key: string, position: number): string {
 
 export const SERIAL_ROUTES: readonly Route[] = [
   route(searchSerials, async (service, { query: { owner, serial, after }, viewer }) => {
-    const search = new SerialSearch(await contextOf(service, viewer, owner), serial);
+    const search = new SerialSearch(await requireContext(service, viewer, owner), serial);
     if (after === undefined) await search.searchNumbered();
     const next = await search.searchLists(after ? idToText("lot", after) : "");
     return { items: [...search.found.values()], next, isComplete: search.isComplete };
@@ -202,7 +204,7 @@ export const SERIAL_ROUTES: readonly Route[] = [
   route(
     listSerialStock,
     async (service, { query: { owner, part, after = "", limit, status, ...period }, viewer }) => {
-      const context = await contextOf(service, viewer, owner);
+      const context = await requireContext(service, viewer, owner);
       const { sql, state } = context;
       const revisions = part ? await findRevisions(sql, state, part) : [];
       const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);

@@ -115,7 +115,10 @@ export class Tracer {
     this.scope = scopeOf(reader.viewer, lots);
   }
 
-  /** Undefined if the record does not exist, or if the viewer neither reads it nor has owned it. */
+  /**
+   * Describes a lot, job, unit or shipment, with one page of its edges. Returns undefined if the record does not
+   * exist, or if the viewer neither reads it nor has owned it.
+   */
   async node(id: string): Promise<TraceNode | undefined> {
     const found = (await this.lot(id)) ?? (await this.job(id)) ?? (await this.unit(id)) ?? this.shipment(id);
     if (found === undefined) return undefined;
@@ -266,7 +269,9 @@ export class Tracer {
     if (unit === undefined) return undefined;
 
     const readable = this.read(units, id);
-    const totals = [...(await this.totals(text, "backward")), ...(await this.totals(text, "forward"))];
+    const backward = await this.totals(text, "backward");
+    const forward = await this.totals(text, "forward");
+    const totals = [...backward, ...forward];
     if (readable === undefined && totals.length === 0) return undefined;
 
     const edges = [...(await this.goodsEdges(text, totals))];

@@ -31,7 +31,7 @@ const INDEXED_MARKS_MAX = 128;
 /** The newest events of a unit that are searched for cleared recalls. */
 const SEARCHED_EVENTS_MAX = 256;
 
-/** Undefined if the record has never been marked, and so has no rows to replace. */
+/** The record's open marks, up to the limit. Undefined if it was never marked, and so has no rows to replace. */
 function openMarks(state: StateView, subject: RecallSubject): readonly RecallMark[] | undefined {
   const counts = state.get(recallCounts, subject);
   if (counts === undefined) return undefined;

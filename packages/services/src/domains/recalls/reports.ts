@@ -210,6 +210,8 @@ async function overallRate({ sql, state, viewer }: Reader, recall: Id<"rcll">): 
   const record = state.get(recalls, recall);
   if (record?.isSpreading) return undefined;
   if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
+
+  // "unit2" ends the range of the ids that start with "unit1".
   const rows = await sql.query(MARKED, [
     EVERY_PARTY,
     idToText("rcll", recall),
@@ -219,6 +221,7 @@ async function overallRate({ sql, state, viewer }: Reader, recall: Id<"rcll">): 
   ]);
   const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => it !== IN_PART);
   if (rows.length > COUNTED_MAX || outcomes.length === 0) return undefined;
+
   const percent = (100 * outcomes.filter((it) => COMPLETED.includes(it)).length) / outcomes.length;
   return RATE_STEP * Math.floor(percent / RATE_STEP);
 }

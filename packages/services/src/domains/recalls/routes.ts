@@ -25,7 +25,7 @@ import {
 } from "./reports.ts";
 import { findWarnings } from "./warnings.ts";
 
-async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
+async function requireReader(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
   const sql = await currentIndex(service);
   const state = service.chain.view;
   if (state.get(recalls, recall) === undefined) throw new Problem("RECORD_NOT_FOUND");
@@ -37,20 +37,21 @@ export const RECALL_ROUTES: readonly Route[] = [
     items: findWarnings(chain.view, query.records.split(",")),
   })),
   route(listRecalledLots, async (service, { path: { id }, query, viewer }) =>
-    findRecalledLots(await readerOf(service, viewer, id), id, query),
+    findRecalledLots(await requireReader(service, viewer, id), id, query),
   ),
   route(listRecalledSales, async (service, { path: { id }, query: { seller, ...range }, viewer }) => {
     viewer.requireSelf(seller, (it) => it.reads.includes(lots.name));
-    return await findRecalledSales(await readerOf(service, viewer, id), id, seller, range);
+    const reader = await requireReader(service, viewer, id);
+    return await findRecalledSales(reader, id, seller, range);
   }),
   route(listRecalledUnits, async (service, { path: { id }, query, viewer }) =>
-    findRecalledUnits(await readerOf(service, viewer, id), id, query),
+    findRecalledUnits(await requireReader(service, viewer, id), id, query),
   ),
   route(listRefundRequests, async (service, { path: { id }, query, viewer }) =>
-    findRefundRequests(await readerOf(service, viewer, id), id, query, presentOf(service).now),
+    findRefundRequests(await requireReader(service, viewer, id), id, query, presentOf(service).now),
   ),
   route(getRecallProgress, async (service, { path: { id }, query, viewer }) =>
-    findProgress(await readerOf(service, viewer, id), id, query.after),
+    findProgress(await requireReader(service, viewer, id), id, query.after),
   ),
   route(listDiversions, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, (it) => it.reads.includes(units.name));

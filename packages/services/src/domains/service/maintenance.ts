@@ -144,7 +144,7 @@ function byUrgency(a: MaintenanceItem, b: MaintenanceItem): number {
   return URGENCY.indexOf(a.status) - URGENCY.indexOf(b.status) || Number(first - second);
 }
 
-async function maintenanceOf(
+async function describeMaintenance(
   sql: Sql,
   state: StateView,
   { found, isComplete }: Examination,
@@ -190,7 +190,7 @@ export function findUnitMaintenance(
   unit: Id<"unit">,
   includes?: PartFilter,
 ): Promise<Maintenance> {
-  return maintenanceOf(sql, state, examine(state, [unit], includes));
+  return describeMaintenance(sql, state, examine(state, [unit], includes));
 }
 
 export async function findFleetMaintenance(
@@ -198,5 +198,6 @@ export async function findFleetMaintenance(
   state: StateView,
   owner: Id<"acct">,
 ): Promise<Maintenance> {
-  return await maintenanceOf(sql, state, await examineFleet(sql, state, owner));
+  const fleet = await examineFleet(sql, state, owner);
+  return await describeMaintenance(sql, state, fleet);
 }

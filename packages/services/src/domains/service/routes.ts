@@ -15,13 +15,15 @@ export const SERVICE_ROUTES: readonly Route[] = [
     const canSee = (part: InstalledPart) =>
       viewer.canSeeEntry(units, part.unit, view.get(units, part.unit)) ||
       (part.isShown && viewer.canSeeEntry(unitDetails, part.unit, undefined));
-    const found = await findUnitMaintenance(await currentIndex(service), view, id, canSee);
+    const sql = await currentIndex(service);
+    const found = await findUnitMaintenance(sql, view, id, canSee);
     if (isHolder || unit.parent === undefined) return found;
     return { ...found, items: found.items.map((it) => ({ ...it, assembly: undefined })) };
   }),
   route(getFleetMaintenance, async (service, { query: { owner }, viewer }) => {
     // Who owns a unit is private.
     viewer.requireSelf(owner, (it) => it.reads.includes(units.name));
-    return await findFleetMaintenance(await currentIndex(service), service.chain.view, owner);
+    const sql = await currentIndex(service);
+    return await findFleetMaintenance(sql, service.chain.view, owner);
   }),
 ];

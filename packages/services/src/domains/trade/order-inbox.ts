@@ -210,11 +210,14 @@ function* stepEntries(
 ): Iterable<InboxEntry> {
   const { maker, inspector } = next.order.terms;
   const first = (kind: ProcessStep["by"]) => waiting.find((it) => it.step.by === kind);
+
   if (first("inspection") && isMe(ctx, inspector ?? maker)) {
     yield beforeShipping(ctx, next, inspector ? "order.inspect" : "order.getInspection");
   }
+
   if (!isMe(ctx, maker)) return;
   if (first("seal")) yield beforeShipping(ctx, next, "order.attachSeals");
+
   const service = first("service");
   if (service === undefined) return;
   const due = beforeShipping(ctx, next, "unit.performStep");

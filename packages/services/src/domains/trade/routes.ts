@@ -13,7 +13,8 @@ export const TRADE_ROUTES: readonly Route[] = [
   route(matchMakers, async (service, { path: { id }, query, viewer }) => {
     const rfq = service.chain.view.get(rfqs, id);
     if (rfq === undefined || !viewer.canSeeEntry(rfqs, id, rfq)) throw new Problem("RECORD_NOT_FOUND");
-    return await findMatches(await currentIndex(service), presentOf(service), rfq, query);
+    const sql = await currentIndex(service);
+    return await findMatches(sql, presentOf(service), rfq, query);
   }),
   route(getBestPrice, ({ chain: { view } }, { path: { id }, viewer }) => {
     const rfq = view.get(rfqs, id);

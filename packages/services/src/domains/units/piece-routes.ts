@@ -33,8 +33,12 @@ const CACHED_TREES_MAX = 256;
 type TreeCache = Map<string, PieceTree>;
 const caches = new WeakMap<Service, TreeCache>();
 
-/** Undefined if the batch has no list of serial numbers, or if the list is missing or invalid. */
-async function listOf(service: Service, { serials, seed, count }: SerialisedBatch, read: ReadWholeFile) {
+/** Reads and decrypts a batch's list of serial numbers. Returns undefined if it has no valid list. */
+async function readSerialList(
+  service: Service,
+  { serials, seed, count }: SerialisedBatch,
+  read: ReadWholeFile,
+) {
   const record = serials.kind === "list" ? service.chain.view.get(files, serials.file) : undefined;
   const bytes = record && (await read(record));
   const lines = bytes && (await decryptSerials(service.hasher, seed, bytes, count));
@@ -50,7 +54,7 @@ export function pickFromList<T>(
   pick: (serials: readonly string[]) => T,
 ): Promise<T | undefined> {
   return service.files.downloads.withWholeFile(async (read) => {
-    const serials = await listOf(service, batch, read);
+    const serials = await readSerialList(service, batch, read);
     // Each line refers to the text of the whole list, and would keep it in memory.
     return serials && structuredClone(pick(serials));
   });
@@ -68,7 +72,7 @@ function remember(cache: TreeCache, key: string, tree: PieceTree): PieceTree {
   return tree;
 }
 
-async function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
+async function loadTree(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
   const cache: TreeCache = caches.get(service) ?? new Map();
   caches.set(service, cache);
   const key = bytesToKey(id);
@@ -76,16 +80,18 @@ async function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): 
   // N-100: building a tree is expensive, so it needs its own turn.
   const build = (lines: () => readonly string[]) =>
     inTurn("api", () => remember(cache, key, cache.get(key) ?? new PieceTree(service.hasher, seed, lines())));
+
   const cached = cache.get(key);
   if (cached !== undefined) return remember(cache, key, cached);
   if (serials.kind === "pattern") {
     return await build(() => Array.from({ length: count }, (_, at) => patternSerial(serials, at)));
   }
+
   return await service.files.downloads.withWholeFile(async (read) => {
     // An earlier turn may have built the tree.
     const built = cache.get(key);
     if (built !== undefined) return built;
-    const lines = await listOf(service, batch, read);
+    const lines = await readSerialList(service, batch, read);
     if (lines !== undefined) return await build(() => lines);
     throw new Problem("FILE_UNAVAILABLE", "The batch's list of serial numbers is missing or invalid.");
   });
@@ -97,16 +103,19 @@ export const PIECE_ROUTES: readonly Route[] = [
     const token = parseToken(path.token);
     const batch = token && chain.view.get(pieceSeeds, token.batch);
     if (token === undefined || batch === undefined) throw new Problem("PIECE_NOT_FOUND");
+
     const { position, secret } = token;
     // The secret is checked first, so that the time of the answer does not show the size of the batch.
     if (!timingSafeEqual(secret, pieceSecret(hasher, batch.seed, position)) || position >= batch.count) {
       throw new Problem("PIECE_NOT_FOUND");
     }
-    const { pieces, siblings } = (await treeOf(service, token.batch, batch)).slice(position, position);
+
+    const { pieces, siblings } = (await loadTree(service, token.batch, batch)).slice(position, position);
     const page = piecePageKey(hasher, batch.seed, token.batch, position);
     const key = { batch: token.batch, first: pageStart(position) };
     const runs = chain.view.get(pieceLabels, key);
     const label = runs && proveLabel(hasher, batch.seed, runs, position);
+
     const id = chain.view.get(piecePlaces, key)?.findLast((it) => it.first <= position)?.lot;
     if (id === undefined) throw new Problem("DATA_DAMAGED");
     const lot = viewer.canSeeEntry(lots, id, chain.view.get(lots, id)) ? id : undefined;
@@ -122,7 +131,7 @@ export const PIECE_ROUTES: readonly Route[] = [
       return { first: from, pieces: [], siblings: [] };
     }
     const first = Math.max(from, range.first);
-    const tree = await treeOf(service, lot.batch, batch);
+    const tree = await loadTree(service, lot.batch, batch);
     return tree.slice(first, Math.min(range.last, first + SLICE_PIECES_MAX - 1));
   }),
 ];

@@ -115,7 +115,7 @@ function byTime({ time: a = Nanos.max }: Fields, { time: b = Nanos.max }: Fields
   return Number(a > b) - Number(a < b);
 }
 
-/** Undefined if the quantities have different units. */
+/** Adds up quantities of one unit. Returns undefined if there are none, or if their units differ. */
 function sumOf(all: readonly NonNullable<Fields["quantity"]>[]): Fields["quantity"] {
   const unit = all[0]?.unit;
   if (unit === undefined || all.some((it) => it.unit !== unit)) return undefined;

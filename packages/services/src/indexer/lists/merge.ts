@@ -132,6 +132,11 @@ export interface Entries {
   readonly end: EntryKey | undefined;
 }
 
+/**
+ * Returns the first `limit` entries after the cursor, across all lists. Each list supplies at most `limit` entries
+ * in the order of its index, and only those are sorted. A text search first fixes one last entry for all lists,
+ * which bounds its work, and lets the next page continue there without skipping an entry.
+ */
 export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise<Entries> {
   const { lists, patterns, namePrefix } = merge;
   const order = ORDERS[merge.sort];

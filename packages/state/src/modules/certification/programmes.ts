@@ -175,6 +175,7 @@ function requireUsableAudit(ctx: Context, id: Id<"prog">, programme: Programme, 
   const audit = ctx.require(audits, auditRef);
   check(equalBytes(audit.programme, id), "AUDIT_PROGRAMME_MISMATCH");
   check(audit.verdict === "PASS", "AUDIT_FAILED");
+
   // The pass must be later than the last failure, so an earlier pass cannot override a failed audit.
   const failedAt = ctx.get(failedAudits, audit.programme);
   check(failedAt === undefined || audit.at > failedAt, "AUDIT_FAILED");
@@ -182,6 +183,7 @@ function requireUsableAudit(ctx: Context, id: Id<"prog">, programme: Programme, 
   check(programme.decidedAt === undefined || audit.at > programme.decidedAt, "AUDIT_NOT_NEW");
   const { auditMaxAge } = ctx.require(standards, programme.standard);
   check(ctx.now <= addNanos(audit.at, auditMaxAge), "AUDIT_TOO_OLD");
+
   check(isInGoodStanding(ctx, audit.accreditation), "NOT_ACCREDITED");
   requireIndependent(ctx, ctx.acting, programme.producer);
   requireIndependent(ctx, ctx.acting, audit.auditor);
@@ -239,6 +241,7 @@ export const amend = operation({
     check(isRunning(programme, ctx.now), "WRONG_STATUS", { reason: "the programme is not running" });
     const used = ctx.get(usedCapacity, id) ?? 0;
     if (capacity < used) refuse("CAPACITY_BELOW_USED", { used });
+
     const isIncrease = capacity > programme.capacity;
     if (isIncrease) {
       if (audit === undefined) return refuse("AUDIT_MISSING");
@@ -249,6 +252,7 @@ export const amend = operation({
       if (role === "certifier") requireGoodStanding(ctx, programme.standard);
       ctx.put(programmes, id, { ...programme, capacity });
     }
+
     const usedAudit = isIncrease ? audit : undefined;
     ctx.emit(programmeAmended, { programme: id, by: ctx.acting, capacity, audit: usedAudit });
   },
@@ -382,14 +386,17 @@ export function drawCapacity(
   const { producer, from, to, capacity } = programme;
   requireActing(ctx, producer);
   check(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
+
   const status = programmeStatus(programme, ctx.now);
   if (status === "ENDED") refuse("NOT_IN_PERIOD", { to });
   check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   if (ctx.now < from) refuse("NOT_IN_PERIOD", { from });
+
   const used = ctx.get(usedCapacity, id) ?? 0;
   // Subtract, because the sum could exceed the safe integer range.
   const left = capacity - used;
   if (goods.quantity > left) refuse("CAPACITY_EXCEEDED", { left, quantity: goods.quantity });
+
   ctx.put(usedCapacity, id, Quantity.of(used + goods.quantity));
 }
 

@@ -124,10 +124,12 @@ function followChange(
   // Accepting an unchanged set would only invalidate its earlier certificates.
   const isUnchanged = equalBytes(concatBytes(...validators), concatBytes(...before.validators));
   check(!isUnchanged, "ANCHOR_NOT_NEW");
+
   requireSignedBy(ctx, before, certificate);
   const isNext = ctx.chain.certificates.isNextSet({ chainId: before.chainId, validators }, certificate);
   check(isNext && certificate.epoch < Epoch.max, "CERTIFICATE_INVALID");
   if (certificate.recovery !== undefined && !confirmRecovery(ctx, channel, side, certificate)) return;
+
   const epoch = Epoch.of(certificate.epoch + 1);
   const { confirmations: _, ...proven } = withProven(before, certificate);
   const previousSet = { epoch: before.epoch, validators: before.validators, lastHeight: certificate.height };

@@ -62,15 +62,18 @@ export const disclose = operation({
   run(ctx, { channel: id, subject, value, certificate, proof, file }) {
     const channel = requireLive(ctx, id);
     requireMember(ctx, channel);
+
     const disclosure = disclosureIdOf(ctx.chain, id, subject);
     const { height, stateRoot } = certificate;
     check(height > (ctx.get(disclosures, disclosure)?.height ?? 0), "DUPLICATE");
     const state = new CertifiedState(ctx, id, certificate);
     state.requireClaim({ key: disclosedKey(subject), value }, proof);
+
     const keys = certificate.signers.flatMap((it) => state.anchor.validators[it.validator] ?? []);
     const signers = memberAccounts({
       members: channel.members.filter((it) => includesId(keys, it.validator)),
     });
+
     const by = ctx.acting;
     const proven = { channel: id, subject, value, height, stateRoot, signers };
     ctx.put(disclosures, disclosure, { ...proven, file: file && publishFile(ctx, file), by, at: ctx.now });

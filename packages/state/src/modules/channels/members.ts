@@ -60,6 +60,7 @@ function registerMember(ctx: Context, { key, legalDigest, name, country, roles }
   requireDistinct(roles);
   const id = ctx.newId("acct");
   addKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id } });
+
   const granted = roles.map((role) => ({ role, by: undefined, until: undefined }));
   const profile = { key, legalDigest, name, country };
   createAccount(
@@ -68,6 +69,7 @@ function registerMember(ctx: Context, { key, legalDigest, name, country, roles }
     newParticipant({ ...profile, roles: granted, status: "VERIFIED", memberSince: ctx.now }),
   );
   indexName(ctx, ctx.chain, id, name);
+
   ctx.emit(participantRegistered, { participant: id, ...profile, by: undefined });
   if (roles.includes("arbiter")) addArbiter(ctx, id);
   return id;
@@ -118,13 +120,16 @@ function removeMember(ctx: Context, participant: Id<"acct">): void {
   const link = requireLink(ctx);
   const member = link.members.find((it) => equalBytes(it.participant, participant) && !it.isRemoved);
   if (member === undefined) refuse("NOT_A_MEMBER");
+
   // Separate proposals may have removed the validator or suspended the participant already.
   const keys = readMembers(ctx).filter((it) => equalBytes(it.participant, participant));
   if (keys.some((it) => it.status !== "LEAVING")) executeValidatorRemove(ctx, participant);
   dropFollowers(ctx, "participant", participant);
+
   const { status, suspendedUntil } = ctx.require(participants, participant);
   const isBlocked = status === "CLOSED" || (status === "SUSPENDED" && suspendedUntil === undefined);
   if (!isBlocked) confirmSuspension(ctx, participant);
+
   const members = link.members.map((it) => (it === member ? { ...it, isRemoved: true } : it));
   ctx.put(channelLink, SINGLETON_KEY, { ...link, members });
   withdrawAll(ctx, member.account);

@@ -75,14 +75,17 @@ export function send(ctx: Context, side: Side, channel: Id<"chan">, transfer: Tr
   requireBridged(side, currency);
   check(deadline > ctx.now, "DEADLINE_PASSED");
   requireWithin(ctx, deadline, "transferTermMax");
+
   const { sent, pending } = ctx.get(channelOutboxes, channel) ?? { sent: 0, pending: [] };
   const own = pending.filter((it) => equalBytes(it.account, account));
   check(own.length < PENDING_TRANSFERS_MAX, "TOO_MANY_OPEN", { max: PENDING_TRANSFERS_MAX });
+
   const holder = holderOf(side, account);
   debit(ctx, holder, currency, amount);
   recordInflow(ctx, side, channel, transfer, -amount);
   // I-12: the account must stay open for a refund.
   addDependent(ctx, holder);
+
   const seq = sent + 1;
   ctx.put(sentTransfers, { channel, seq }, { ...transfer, sentAt: ctx.now, status: "PENDING" });
   ctx.put(channelOutboxes, channel, { sent: seq, pending: [...pending, { seq, account }] });

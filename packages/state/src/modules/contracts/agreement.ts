@@ -74,8 +74,10 @@ function checkTerms(ctx: Context, terms: ContractTerms): void {
   const { period, periods, cap, deposit, arbiterFee, meter } = terms;
   const reason = priceConflict(terms);
   check(reason === undefined, "CONTRACT_TERMS_INVALID", { reason: reason ?? "" });
+
   // Called only to refuse terms whose charges could overflow.
   addAmounts(multiplyAmount(cap, periods), addAmounts(deposit, arbiterFee));
+
   const periodMin = ctx.parameter("contractPeriodMin");
   const termMax = ctx.parameter("contractTermMax");
   check(period >= periodMin && period * BigInt(periods) <= termMax, "DEADLINE_OUT_OF_BOUNDS", {
@@ -83,6 +85,7 @@ function checkTerms(ctx: Context, terms: ContractTerms): void {
     min: durationToText(periodMin),
     max: durationToText(Duration.of(termMax / BigInt(periods))),
   });
+
   ctx.require(currencies, terms.currency);
   requireArbiterFee(ctx, terms.currency, arbiterFee);
   check(meter === undefined || readingOf(ctx, terms) !== undefined, "CONTRACT_READING_MISSING");
@@ -131,14 +134,17 @@ export const offer = operation({
     checkTerms(ctx, terms);
     checkParties(ctx, terms);
     requireWithin(ctx, until, "deadlineMax");
+
     openObject(ctx, terms.provider);
     ctx.chargeLaterWork(terms.provider, repeatedTimerBytes(ctx));
+
     const id = ctx.newId("ctrt");
     const fees = { provider: holdFor(ctx, id, terms.currency, terms.arbiterFee), customer: undefined };
     const unset = { escrow: undefined, account: undefined, dispute: undefined, outcome: undefined };
     ctx.put(contracts, id, { terms, offeredAt: ctx.now, fees, ...unset, until, status: "OFFERED" });
     ctx.setTimer(TIMERS.offerExpires, until, { contract: id });
     changeUnit(ctx, terms.unit, { contract: id });
+
     ctx.emit(offered, { ...partiesOf(id, terms), arbiter: terms.arbiter, item: terms.unit, until });
   },
 });
@@ -218,13 +224,16 @@ export const accept = operation({
     const { customer, currency, cap } = terms;
     requireActing(ctx, customer);
     checkParties(ctx, terms);
+
     const unit = requireUnit(ctx, terms.unit);
     check(unit.flag === "none", "UNIT_FLAGGED");
     checkCustody(unit, terms);
+
     // Otherwise the customer would pay for the provider's own unreported use.
     const total = requireRecentReading(ctx, terms, Nanos.of(0n))?.total;
     check(reading === total, "TERMS_CHANGED");
     check(funds >= cap, "CONTRACT_UNDERFUNDED", { min: cap });
+
     for (const party of [customer, terms.arbiter]) addDependent(ctx, party);
     const escrow = holdFor(ctx, id, currency, addAmounts(funds, terms.deposit));
     const fees = { ...offeredFees, customer: holdFor(ctx, id, currency, terms.arbiterFee) };
@@ -232,6 +241,7 @@ export const accept = operation({
     const status = updateRightOfUse(ctx, id, terms, account);
     changeContract(ctx, id, { escrow, fees, account, status, until: periodEnd(terms, account, 1) });
     ctx.emit(funded, { ...partiesOf(id, terms), currency, amount: funds });
+
     endOffer(ctx, terms.unit);
     changeUnit(ctx, terms.unit, { custodian: customer });
     emitUnitEvent(ctx, contractStarted, { unit: terms.unit, contract: id });

@@ -82,12 +82,14 @@ export function spreadUsage(
   const first = periodAt(prices, schedule, from.at);
   const last = periodAt(prices, schedule, to.at);
   if (first === last) return [{ first, count: 1, usage: to.total - from.total }];
+
   const afterFirst = totalAt(from, to, periodEnd(prices, schedule, first));
   const beforeLast = totalAt(from, to, periodEnd(prices, schedule, last - 1));
   const between = last - first - 1;
   const usage = beforeLast - afterFirst;
   const remainder = between === 0 ? 0 : usage % between;
   const each = between === 0 ? 0 : (usage - remainder) / between;
+
   return [
     { first, count: 1, usage: afterFirst - from.total },
     { first: first + 1, count: remainder, usage: each + 1 },

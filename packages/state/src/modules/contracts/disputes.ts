@@ -174,12 +174,14 @@ export const rule = operation({
     check(ctx.now <= until, "DEADLINE_PASSED");
     const max = awardLimit(contract);
     check((award ?? 0) <= max, "AWARD_TOO_HIGH", { max, currency: terms.currency });
+
     if (status === "DISPUTED") {
       // SC-14: the arbiter may have signed before the deposit became part of the dispute.
       check(award !== undefined, "WRONG_STATUS", { reason: "the ruling must also decide on the deposit" });
       endDispute(ctx, id, ruling);
       return closeContract(ctx, id, { reason: "ruled", award, isReturned });
     }
+
     check(award === undefined, "WRONG_STATUS", { reason: "the deposit is not in dispute" });
     if (endsTerm && isRunning(contract)) endTerm(ctx, id, accountOf(contract));
     endDispute(ctx, id, ruling);

@@ -317,6 +317,7 @@ export const terminate = operation({
     requireActing(ctx, terms.provider, terms.customer);
     const periods = before.settled + 1;
     check(periods < before.periods, "WRONG_STATUS", { reason: "this is already the last period" });
+
     const isFinal = terminatesAtOnce(contract, by, ctx.now);
     const account = isFinal
       ? { ...before, periods, terminationBy: undefined }

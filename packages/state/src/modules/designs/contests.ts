@@ -232,7 +232,7 @@ export const contestLapses = timer({
   },
 });
 
-/** Undefined if no arbiter is left to decide. */
+/** Moves a contest on to its next period, and returns the changed fields. Undefined if no arbiter is left. */
 function nextPeriod(ctx: Context, id: Id<"vers">, record: Contest): Partial<Contest> | undefined {
   const terms = drawTermsOf(ctx, id, record);
   const { arbiter, isReassigned } = record;
@@ -342,10 +342,12 @@ export const appeal = operation({
     if (ruling === undefined || record.appeal !== undefined) {
       refuse("WRONG_STATUS", { reason: "there is no ruling to appeal" });
     }
+
     const { design, authors } = ctx.require(designVersions, id);
     const defendants = [ctx.require(designs, design).owner, ...authors.map((it) => it.payee)];
     // A contester with a share could otherwise take the defendants' only appeal.
     requireActing(ctx, ...(ruling.upheld ? withoutId(defendants, record.contester) : [record.contester]));
+
     leavePeriod(ctx, id, record);
     resetExtensions(ctx, id);
     const appealed = { ...record, appeal: { by: ctx.acting, reason } };
@@ -372,6 +374,7 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
   const { contester, bond, wasLive } = record;
   const version = ctx.require(designVersions, id);
   const refunded = releaseHold(ctx, bond);
+
   addDependent(ctx, contester);
   for (const { payee } of version.authors) removeDependent(ctx, payee);
   const authors = [{ payee: contester, bps: BPS }];
@@ -383,6 +386,7 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
     wrongful: true,
     status: "RETIRED",
   });
+
   const earned = payWithheldRoyalties(ctx, id);
   if (wasLive) adjustAvailableVersions(ctx, version.design, -1);
   endContest(ctx, id, record);

@@ -111,14 +111,17 @@ export const accept = operation({
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
+
     const isSame = equalBytes(head, design.head) && current === design.current;
     const isSameOffer = offeredAt === undefined || offeredAt === terms.offeredAt;
     check(isSame && isSameOffer && isSamePrice(price, terms.price), "TERMS_CHANGED");
+
     payPrice(ctx, from, price);
     if (design.current > 0) {
       closeObject(ctx, from);
       openObject(ctx, to);
     }
+
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
     ctx.put(designs, id, { ...design, owner: to });
     recordFormerOwner(ctx, id, from, design.seq);

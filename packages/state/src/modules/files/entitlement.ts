@@ -51,12 +51,14 @@ export function awaitsRelease(state: StateView, request: FileRequest, now: Nanos
   const { reason, requester, status, statusAt, isMachineOnly } = request;
   const file = state.get(files, request.file);
   if (file === undefined || status !== "WAITING" || now > statusAt) return false;
+
   // The requester may have the key from a withheld release, and must not escape the fee by ending its licence.
   if (isRequestAccepted(request, file)) return true;
   if (reason.kind === "owner") return equalBytes(fileOwner(state, file), requester);
   if (reason.kind === "grant") return hasFileGrant(state, request.file, requester);
   // The owner decides for itself whether an arbiter gets the key.
   if (reason.kind !== "licence") return true;
+
   const licence = state.get(licences, reason.licence);
   if (licence?.status !== "ACTIVE" || now > licence.until) return false;
   const { restriction } = accessTermsOf(state, file);

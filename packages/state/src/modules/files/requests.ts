@@ -330,7 +330,9 @@ export const release = operation({
       const statusAt = fromNow(ctx, "challengeTerm");
       ctx.put(fileRequests, id, { ...record, statusAt, status: "PENDING" });
       ctx.setTimer(requestEnds, statusAt, { request: id });
-    } else endRequest(ctx, id, record, "RELEASED");
+    } else {
+      endRequest(ctx, id, record, "RELEASED");
+    }
     ctx.emit(keyReleased, { request: id, file, requester });
   },
 });
@@ -355,10 +357,12 @@ export const challenge = operation({
     check(!isPartFile(ctx, ctx.require(files, file)), "WRONG_STATUS", {
       reason: "the file is an unlisted part",
     });
+
     leaveStatus(ctx, id, record, "PENDING");
     const terms = drawTermsOf(ctx, id, record, digest);
     requireAnyArbiter(hasOutsideArbiter(ctx, terms));
     const until = startDraw(ctx, terms);
+
     changeCount(ctx, file, "challenged", 1);
     ctx.setTimer(requestEnds, until, { request: id });
     const opened = { owner: terms.respondent, arbiter: undefined, digest, isExamined: false };

@@ -222,12 +222,14 @@ function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
   removeLookup(ctx, id, file);
   ctx.remove(missingReports, id);
   keepGrantees(ctx, id, []);
+
   addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
   addCustomerStorage(ctx, registrant, -chargeFor(size));
   if (machine !== undefined) {
     addToCounter(ctx, machineStorageUsage, { machine, owner: registrant }, -chargeFor(size));
   }
   addToCounter(ctx, storedFiles, { digest, size }, -1);
+
   ctx.emit(removed, { file: id, size, digest });
 }
 
@@ -297,12 +299,15 @@ export const attach = operation({
     requireActing(ctx, subjectOwner(ctx, subject));
     check(file.attachedTo === undefined, "WRONG_STATUS");
     requireUndisputedOwnership(ctx, subject);
+
     const isHidden = file.plainDigest !== undefined && (role === "metadata" || role === "image");
     check(!isHidden && allowed.some((it) => isSameId(it, digest)), "ATTACHMENT_MISMATCH");
+
     const others = (ctx.get(attachments, subject) ?? []).filter(
       (it) => it.role !== role || (role !== "listing" && !equalBytes(it.digest, digest)),
     );
     check(others.filter((it) => it.role === role).length < VERSION_IMAGES_MAX, "LIST_FULL");
+
     ctx.put(attachments, subject, [...others, { role, digest, file: id }]);
     ctx.put(files, id, { ...file, attachedTo: subject });
     ctx.emit(attached, { file: id, subject, role, digest });
@@ -357,6 +362,7 @@ export const replace = operation({
     requireUndisputedOwnership(ctx, old.attachedTo);
     requireNoDisputedOrder(ctx, old.attachedTo);
     check(!ctx.get(fileRequestCounts, id)?.challenged, "WRONG_STATUS", { reason: "the file is challenged" });
+
     const { registrant, size, digest } = fresh;
     removeLookup(ctx, id, old);
     ctx.remove(missingReports, id);
@@ -364,6 +370,7 @@ export const replace = operation({
     ctx.put(fileCustody, id, ctx.require(fileCustody, replacement));
     ctx.put(ciphertexts, { registrant, digest }, id);
     ctx.put(fileDigests, { registrant, digest: contentDigestOf(fresh) }, id);
+
     removeFile(ctx, replacement, { ...fresh, ...storageOf(old) });
     ctx.emit(replaced, { file: id, size, digest, by: ctx.acting });
   },

@@ -66,6 +66,7 @@ export const request = operation({
     const max = makerShare(terms);
     check(amount <= repayment && repayment <= max, "AMOUNT_NOT_COVERED", { max, currency });
     requireCreditworthy(ctx);
+
     const advance = ctx.newId("advn");
     const loan = { order: id, maker, financier, currency, amount, repayment };
     ctx.put(advances, advance, { ...loan, version, lateInterest, shortfall: undefined, status: "REQUESTED" });
@@ -108,12 +109,14 @@ export const fund = operation({
     requireActing(ctx, financier);
     requireRole(ctx, financier, "financier");
     requireVerified(ctx, maker);
+
     const { inspector, arbiter } = requireOrder(ctx, order, ...ADVANCE_ORDER_STATUSES).terms;
     // The financier gains if the maker is paid, so it must not be the one to decide that.
     for (const party of [maker, inspector, arbiter]) {
       if (party !== undefined) requireIndependent(ctx, financier, party);
     }
     requireNotFrozen(ctx, maker, currency);
+
     transfer(ctx, { from: financier, to: maker, currency, amount });
     addDependent(ctx, financier);
     ctx.put(advances, id, { ...advance, status: "FUNDED" });

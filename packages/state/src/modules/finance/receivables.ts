@@ -68,16 +68,20 @@ function splitOff(ctx: Context, source: Id<"rcv">, amount: Amount): Id<"rcv"> {
   const before = ctx.require(receivables, source);
   const { invoice, holder, currency } = before;
   check(before.partsMax > 1, "TOO_MANY_PARTS");
+
+  // The new part gets its share of `partsMax`, rounded up. The rest keeps at least one.
   const whole = BigInt(before.amount);
   const share = Number((BigInt(before.partsMax) * BigInt(amount) + whole - 1n) / whole);
   const partsMax = Math.min(share, before.partsMax - 1);
   const rest = Amount.of(before.amount - amount);
+
   const id = ctx.newId("rcv");
   const common = { ...before, offer: undefined };
   putReceivable(ctx, source, { ...common, amount: rest, unpaid: rest, partsMax: before.partsMax - partsMax });
   putReceivable(ctx, id, { ...common, amount, unpaid: amount, partsMax });
   const record = ctx.require(invoices, invoice);
   ctx.put(invoices, invoice, { ...record, receivables: [...record.receivables, id] });
+
   ctx.emit(receivableSplit, { invoice, receivable: id, source, holder, currency, amount });
   return id;
 }

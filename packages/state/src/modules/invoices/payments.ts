@@ -104,6 +104,7 @@ export function distributePool(ctx: Context, id: Id<"inv">): void {
   const { debtor, currency, pool, pooled } = invoice;
   if (pool === undefined) return;
   ctx.emit(invoiceDistributed, { invoice: id, debtor, currency, amount: pooled });
+
   const shares = partsOf(ctx, invoice).map((it) => ({
     name: it,
     weight: it.record.unpaid + it.record.interest,
@@ -112,6 +113,7 @@ export function distributePool(ctx: Context, id: Id<"inv">): void {
   for (const { name: part, amount } of split(pooled, shares)) {
     if (amount > 0) interestPaid += payReceivable(ctx, pool, part, amount);
   }
+
   changeInvoice(ctx, id, {
     pool: undefined,
     pooled: Amount.of(0),
@@ -131,8 +133,10 @@ function payReceivable(ctx: Context, pool: Id<"hold">, { id, record }: Part, amo
     passOnHold(ctx, pool, payee, share);
     ctx.emit(receivablePaid, { invoice, receivable: id, payee, holder, currency, amount: share });
   };
+
   if (pledge !== undefined) pay(pledge.financier, toFinancier);
   pay(holder, Amount.of(amount - toFinancier));
+
   const interestPaid = lesserOf(amount, record.interest);
   const unpaid = Amount.of(record.unpaid - (amount - interestPaid));
   const owed = Amount.of((pledge?.owed ?? 0) - toFinancier);

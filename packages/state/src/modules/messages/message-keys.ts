@@ -33,6 +33,7 @@ export const setMessageKey = operation({
     const { key: participantKey } = requireNotClosed(ctx, participant);
     check(ctx.chain.isRegistrableKey("ed25519", signingKey), "KEY_INVALID");
     check([encryptionKey, orderKey, addressKey].every(isUsableEncryptionKey), "KEY_INVALID");
+
     const latest = ctx.get(messageKeys, participant);
     if (latest !== undefined) {
       ctx.put(
@@ -41,6 +42,7 @@ export const setMessageKey = operation({
         { ...latest, replacedAt: ctx.now },
       );
     }
+
     const number = latest === undefined ? 0 : latest.number + 1;
     const keys = { signingKey, encryptionKey, orderKey, addressKey, previousSecret };
     ctx.put(messageKeys, participant, { number, participantKey, ...keys, replacedAt: undefined });

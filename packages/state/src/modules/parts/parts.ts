@@ -193,6 +193,7 @@ function addSource(ctx: Context, version: Id<"vers">, source: PartSource): void 
   const sources = ctx.get(partSources, version) ?? [];
   if (sources.some((it) => isSameSource(it, source))) return;
   check(sources.length < PART_SOURCES_MAX, "LIST_FULL");
+
   if (source.kind === "version") {
     const supplied = ctx.require(designVersions, source.version);
     check(!equalBytes(ctx.require(designs, supplied.design).owner, owner), "SAME_PARTY");
@@ -203,6 +204,7 @@ function addSource(ctx: Context, version: Id<"vers">, source: PartSource): void 
     approveMapping(ctx, version, source.version);
     fixUnit(ctx, source.version);
   }
+
   fixUnit(ctx, version);
   ctx.put(partSources, version, [...sources, source]);
   ctx.emit(mapped, { version, owner });

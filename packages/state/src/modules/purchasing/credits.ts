@@ -103,6 +103,7 @@ export function issueCreditNote(
   const charge = ctx.require(receiptCharges, shipment);
   const { supplier, buyer, purchase, currency, payment, hiddenPrices, invoice } = charge;
   const { lines, amount } = basis;
+
   const settlement = creditDelivery(ctx, shipment, basis);
   const prices = lines.map((it) => must(charge.lines[it.item], "the item's charge"));
   // The payments have been counted as debits.
@@ -111,6 +112,7 @@ export function issueCreditNote(
     { currency, payment, lines: prices },
     amount - settlement.covered - settlement.refunded,
   );
+
   const credit = ctx.newTrackedId("crdn");
   const subject = { supplier, buyer, purchase, shipment, invoice, reason };
   const money = { hiddenPrices, currency, amount, ...settlement };
@@ -118,7 +120,7 @@ export function issueCreditNote(
   ctx.emit(creditIssued, { credit, ...subject, by: authorOf(ctx) });
 }
 
-/** RT-6 */
+/** RT-6: the supplier credits quantities of a received shipment, or reduces its price. */
 export const issueCredit = operation({
   name: "credit.issue",
   number: 3801,
@@ -145,6 +147,7 @@ export const issueCredit = operation({
     const charge =
       ctx.get(receiptCharges, shipment) ??
       refuse("WRONG_STATUS", { reason: "the shipment has charged nothing" });
+
     const lines = basis.kind === "goods" ? basis.items : [];
     for (const { item, quantity } of lines) {
       const line = charge.lines[item] ?? refuse("NOT_FOUND", { item });
@@ -152,6 +155,7 @@ export const issueCredit = operation({
       check(quantityOfItem(lines, item) <= line.quantity - line.credited, "CREDIT_EXCEEDED", { item });
     }
     if (basis.kind === "price") check(basis.amount > 0, "AMOUNT_ZERO");
+
     const amount =
       basis.kind === "price" ? requireWithinCharge(charge, basis.amount) : requireCredits(charge, lines);
     const credited = charge.lines.map((it, at) => Quantity.of(it.credited + quantityOfItem(lines, at)));

@@ -94,6 +94,7 @@ function deliverLot(ctx: Context, index: number, goods: LotQuantity) {
   check(blocks === 0, "LOT_BLOCKED", { lot: goods.lot });
   // A mark that has yet to arrive could be a block.
   check(!isPending, "RECALLS_PENDING", { lot: goods.lot });
+
   const lot = splitOff(ctx, goods.lot, goods);
   const { quantity } = goods;
   // CO-3: goods that have left their maker cannot be reversed.
@@ -105,6 +106,7 @@ function deliverLot(ctx: Context, index: number, goods: LotQuantity) {
     "moved",
   );
   movePieces(ctx, batch, positions, lot, "DELIVERED");
+
   ctx.put(deliveredLots, { company: ctx.acting, lot }, { index, quantity, positions });
   const item: DeliveryItem = { lot, version, batch, unit, quantity, returned: ZERO, offered: ZERO };
   return { item, positions };

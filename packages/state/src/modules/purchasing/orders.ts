@@ -317,6 +317,7 @@ export const propose = operation({
   run(ctx, { purchase: id, revision, change }) {
     const before = requirePurchase(ctx, id, "PLACED", "CONFIRMED");
     check(revision === before.revision, "TERMS_CHANGED");
+
     const order = { ...before, revision: revision + 1 };
     const by = ctx.acting;
     if (change === undefined) {
@@ -325,6 +326,7 @@ export const propose = operation({
       ctx.emit(proposalDropped, { ...eventOf(id, order), by });
       return;
     }
+
     const after = withChange(ctx, order, change);
     if (equalBytes(by, order.buyer)) commitBuyer(ctx, order, raisedAmount(order, change));
     else promiseGoods(ctx);
@@ -333,6 +335,7 @@ export const propose = operation({
       putPurchase(ctx, id, after);
       return;
     }
+
     ctx.put(purchaseOrders, id, { ...order, proposal: { by, change } });
     ctx.emit(proposed, { ...eventOf(id, order), by });
   },

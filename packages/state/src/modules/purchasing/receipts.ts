@@ -157,10 +157,12 @@ function receiveItem(
   check(shortfall <= quantity, "QUANTITY_EXCEEDED", {
     reason: "the differences exceed the shipped quantity",
   });
+
   const accepted = Quantity.of(quantity - shortfall);
   const receipt = { accepted, missing, damaged, rejected, lot: undefined };
   // Missing and damaged goods must not count as usable stock until the sender has checked them.
   unlockGoods(ctx, goods, missing + damaged > 0 || isSuspectShipment(shipment));
+
   if (accepted === 0) return receipt;
   if (goods.kind === "lot") return { ...receipt, lot: acceptLot(ctx, shipment, goods.id, accepted, found) };
   acceptUnit(ctx, shipment, goods.id, found);

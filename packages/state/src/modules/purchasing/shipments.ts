@@ -424,6 +424,7 @@ export const reportBreach = operation({
     requireActing(ctx, ...shipmentParties(shipment));
     check(includesId(readingSubmitters(shipment, ctx.now), ctx.acting), "WRONG_STATUS", { status });
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
+
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
     const message = loggerReadingDigest(ctx.chain, reading);
@@ -431,9 +432,11 @@ export const reportBreach = operation({
       ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature }),
       "READING_UNSIGNED",
     );
+
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
     check(isOutside && at >= shipment.despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
+
     // I-33: until the receipt, the goods belong to the company that chose the logger.
     if (status !== "RECEIVED") ctx.reportGoods({ kind: "permit", effect: "warning" });
     const breach = { measure, value, at };

@@ -177,13 +177,16 @@ export const offerRemedy = operation({
     const key = { recall: id, unit };
     requireRemediable(ctx, key, remedy.kind);
     check(hasReachedUnit(ctx, id, unit), "NOT_RECALLED");
+
     // I-32: the owner can take the replacement without the issuer.
     if (remedy.kind === "replacement") ctx.reportGoods({ kind: "effect", effect: "transfer" });
     const replacement =
       remedy.kind === "replacement" ? requireReplacement(ctx, remedy.unit, recall) : undefined;
+
     requireNoOfferedRefund(ctx, key);
     check(ctx.now < until, "DEADLINE_PASSED");
     requireWithin(ctx, until, "deadlineMax");
+
     const hold = remedy.kind === "refund" ? holdRefund(ctx, key, remedy, until) : undefined;
     ctx.put(remedyOffers, key, { remedy, until, hold, partChanges: replacement?.partChanges });
     ctx.remove(refundRequests, key);
@@ -211,6 +214,7 @@ function transferReplacement(
   requireSameParts(unit, partChanges);
   // I-32: the offer does not lock the unit, so staff could add parts that the issuer never offered.
   requireSameParts(unit, ctx.require(remedyOffers, key).partChanges ?? 0);
+
   changeUnit(ctx, id, { owner: to });
   emitUnitEvent(ctx, accepted, { unit: id, what: "ownership", from, to, price: undefined });
   startWarrantyOnSale(ctx, id, unit);
@@ -248,10 +252,12 @@ export const acceptRemedy = operation({
     requireActing(ctx, holdersOf(ctx, unit).owner);
     check(remedy.kind === "refund" || hasReachedUnit(ctx, id, recalled), "NOT_RECALLED");
     check(isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
+
     if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
     else recordRefund(ctx, recalled);
     if (remedy.kind === "replacement") transferReplacement(ctx, key, remedy.unit, recall, partChanges);
     if (remedy.kind === "refund") payRefund(ctx, key, remedy, recall);
+
     ctx.remove(refundRequests, key);
     ctx.remove(remedyOffers, key);
     ctx.put(remedies, key, { kind: remedy.kind, at: ctx.now });

@@ -166,10 +166,12 @@ export const returnCore = operation({
     leaveStatus(ctx, id, record, "HELD");
     const core = requireUnitInHand(ctx, unit);
     check(equalBytes(ctx.require(designVersions, core.version).design, record.design), "CORE_MISMATCH");
+
     // RM-6: the seller agreed to take a core when it asked for the deposit, so it cannot keep the deposit by
     // refusing one.
     changeUnit(ctx, unit, { owner: seller });
     emitUnitEvent(ctx, accepted, { unit, what: "ownership", from: buyer, to: seller, price: undefined });
+
     const until = fromNow(ctx, "coreReviewTerm");
     ctx.put(coreDeposits, id, { ...record, core: unit, until, status: "RETURNED" });
     ctx.setTimer(depositEnds, until, { deposit: id });
@@ -216,9 +218,11 @@ export const dispute = operation({
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.seller);
     leaveStatus(ctx, id, record, "RETURNED");
+
     const terms = drawTermsOf(id, record, digest);
     requireAnyArbiter(hasOutsideArbiter(ctx, terms));
     const until = startDraw(ctx, terms);
+
     ctx.put(coreDeposits, id, {
       ...record,
       dispute: { arbiter: undefined, digest },

@@ -102,8 +102,17 @@ export const grant = operation({
     requireNotClosed(ctx, grantee);
     check(period > 0n, "DEADLINE_OUT_OF_BOUNDS", { reason: "the period is zero" });
     addLicence(ctx, {
-      ...{ subject: { kind: "version", id: version }, version, grantor: ctx.acting, grantee, taken: false },
-      ...{ machine: undefined, order: undefined, quota: 0, scrapLeft: 0, testLeft: 0, until },
+      subject: { kind: "version", id: version },
+      version,
+      grantor: ctx.acting,
+      grantee,
+      taken: false,
+      machine: undefined,
+      order: undefined,
+      quota: 0,
+      scrapLeft: 0,
+      testLeft: 0,
+      until,
       remanufacture: { quota, period, periodStart: ctx.now, used: 0, total: 0, currency, royalty },
     });
   },
@@ -117,6 +126,7 @@ function useLicence(ctx: Context, id: Id<"licn">, unit: Id<"unit">, { version }:
   if (terms === undefined || !equalBytes(licence.version, version)) refuse("LICENCE_MISMATCH");
   check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   check(ctx.now <= licence.until, "DEADLINE_PASSED");
+
   const { quota, total, currency, royalty } = terms;
   const { periodStart, used } = remanufactureQuotaAt(terms, ctx.now);
   check(used < quota, "REMANUFACTURE_QUOTA", { quota });
@@ -125,6 +135,7 @@ function useLicence(ctx: Context, id: Id<"licn">, unit: Id<"unit">, { version }:
     remanufacture: { ...terms, periodStart, used: used + 1, total: total + 1 },
   });
   ctx.emit(licenceUsed, { licence: id, grantee, currency, royalty });
+
   if (royalty === 0) return;
   const hold = takeHold(ctx, {
     payer: grantee,

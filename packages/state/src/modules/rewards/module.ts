@@ -268,15 +268,18 @@ function deny(
 ): void {
   const fields = endClaim(ctx, id, decision);
   const { amount } = fields;
+
   const reward = ctx.require(rewards, fields.reward);
   const isOpen = reward.status === "OPEN";
   if (!isOpen) releaseHold(ctx, reward.hold, amount);
   const available = isOpen ? addAmounts(reward.available, amount) : reward.available;
   ctx.put(rewards, fields.reward, { ...reward, available, reserved: Amount.of(reward.reserved - amount) });
+
   const key = { reward: fields.reward, legalDigest: ctx.require(participants, fields.claimant).legalDigest };
   const total = Amount.of(ctx.require(rewardTotals, key) - amount);
   if (total === 0) ctx.remove(rewardTotals, key);
   else ctx.put(rewardTotals, key, total);
+
   ctx.emit(denied, { ...fields, status: decision.status, by: decision.decidedBy });
 }
 

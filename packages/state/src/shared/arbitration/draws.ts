@@ -83,7 +83,11 @@ export function selectionOf(terms: DrawTerms, replaced?: Id<"acct">): Selection 
   return { id: terms.case.id, sides: [filer, respondent, ...involved], interested, replaced };
 }
 
-/** The eligible arbiters, in an order that depends on the hash of the current block. */
+/**
+ * The first `CANDIDATES_MAX` eligible arbiters, in an order that depends on the hash of the current block.
+ * Independence from the sides is required. Arbiters that are close to an interested participant are left out only if
+ * at least half of the candidates remain.
+ */
 export function eligibleArbiters(ctx: Context, selection: Selection): readonly Id<"acct">[] {
   const { sides, interested = [], replaced } = selection;
   const rankOf = (id: Id<"acct">) =>
@@ -91,11 +95,13 @@ export function eligibleArbiters(ctx: Context, selection: Selection): readonly I
   const ranked = (ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])
     .map((id) => ({ id, rank: rankOf(id) }))
     .sort((a, b) => compareBytes(a.rank, b.rank));
+
   const eligible: Id<"acct">[] = [];
   for (const { id } of ranked) {
     if (!isSameId(id, replaced) && canArbitrate(ctx, id, sides)) eligible.push(id);
     if (eligible.length === CANDIDATES_MAX) break;
   }
+
   const impartial = eligible.filter((id) => interested.every((it) => isImpartial(ctx, id, it, ctx.now)));
   // Without this limit, a side could name participants that rule out every arbiter except a friend.
   return 2 * impartial.length >= eligible.length ? impartial : eligible;

@@ -131,11 +131,11 @@ type Goods =
 export function permitOrdered(ctx: Context, goods: readonly Goods[], pricedAt: Nanos): void {
   if (!ctx.isLimited) return;
   const ids: Id<"unit">[] = [];
-  for (const it of goods) {
-    const { version } = it.kind === "lot" ? ctx.require(lots, it.id) : ctx.require(units, it.id);
+  for (const item of goods) {
+    const { version } = item.kind === "lot" ? ctx.require(lots, item.id) : ctx.require(units, item.id);
     if (version && !isOwnVersion(ctx, version) && !predates(ctx.get(bills, version), pricedAt)) continue;
-    if (it.kind === "unit") ids.push(it.id);
-    else ctx.reportGoods({ kind: "permit", effect: "transfer", id: it.id });
+    if (item.kind === "unit") ids.push(item.id);
+    else ctx.reportGoods({ kind: "permit", effect: "transfer", id: item.id });
   }
   permitWithParts(ctx, "transfer", ids, pricedAt);
 }

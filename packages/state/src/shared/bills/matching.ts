@@ -98,11 +98,13 @@ function findPath(start: FlowNode, exhausted: Set<FlowNode>) {
   let steps = 0;
   for (const node of previous.keys()) {
     for (const neighbours of [node.next, node.inflow.keys()]) {
-      for (const it of neighbours) {
+      for (const neighbour of neighbours) {
         steps++;
-        if (previous.has(it) || exhausted.has(it)) continue;
-        previous.set(it, node);
-        if (it.filled < it.target) return { steps, path: { line: it, edges: edgesTo(it, previous) } };
+        if (previous.has(neighbour) || exhausted.has(neighbour)) continue;
+        previous.set(neighbour, node);
+        if (neighbour.filled < neighbour.target) {
+          return { steps, path: { line: neighbour, edges: edgesTo(neighbour, previous) } };
+        }
       }
     }
   }
@@ -122,7 +124,10 @@ function edgesTo(end: FlowNode, previous: ReadonlyMap<FlowNode, FlowNode | undef
   return edges;
 }
 
-/** Sends as much as the path allows to its line, and returns that quantity. */
+/**
+ * Sends as much as the path allows to its line, and returns that quantity. A forward edge has no limit. An edge
+ * against an earlier flow cancels that flow, and so can carry no more than it.
+ */
 function send(edges: readonly Edge[], line: FlowNode, available: bigint): bigint {
   const limits = [line.target - line.filled, ...edges.flatMap(([from, to]) => from.inflow.get(to) ?? [])];
   const sent = limits.reduce((least, it) => (it < least ? it : least), available);
@@ -187,7 +192,10 @@ export function matchBill<L extends BillLine, S extends Supply>(
   };
 }
 
-/** Undefined if all of the supplies can be divided so that every line is within its bounds. */
+/**
+ * Returns "shortage" if a line stays below its minimum, "excess" if a supply is left over at the maximums, and
+ * undefined if all supplies can be divided so that every line is within its bounds.
+ */
 export function findImbalance(
   lines: BillLines,
   supplies: readonly Supply[],

@@ -40,10 +40,12 @@ export function isSameCoreCharge(a: CoreCharge | undefined, b: CoreCharge | unde
 export function holdCoreDeposit(ctx: Context, sold: Id<"unit">, unit: Unit, seller: Id<"acct">): void {
   const charge = unit.offer?.coreCharge;
   if (charge === undefined) return;
+
   const { currency, amount, term } = charge;
   const buyer = ctx.acting;
   openObject(ctx, buyer);
   addDependent(ctx, seller);
+
   const deposit = ctx.newId("core");
   const hold = takeHold(ctx, { payer: buyer, currency, amount, owner: { kind: "object", id: deposit } });
   const terms = { buyer, seller, currency, amount, until: addNanos(ctx.now, term) };
@@ -57,6 +59,7 @@ export function holdCoreDeposit(ctx: Context, sold: Id<"unit">, unit: Unit, sell
     dispute: undefined,
     status: "HELD",
   });
+
   ctx.setTimer(DEPOSIT_ENDS, terms.until, { deposit });
   emitUnitEvent(ctx, depositHeld, { unit: sold, deposit, ...terms });
 }

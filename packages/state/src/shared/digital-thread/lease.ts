@@ -14,7 +14,7 @@ export interface Lease {
 
 export const leaseHook = hook<Unit, Lease | undefined>();
 
-/** Undefined if no service contract is offered or running for the unit. */
+/** The lease of the service contract that is offered or running for the unit, if there is one. */
 export function leaseOf(ctx: Context, unit: Unit): Lease | undefined {
   return leaseHook.call(ctx, unit)[0];
 }

@@ -33,12 +33,14 @@ export function emitUnitEvent<const F extends Fields>(
   fields: TupleOf<F> & { readonly unit: Id<"unit"> },
 ): void {
   ctx.emit(event, fields);
+
   const unit = ctx.require(units, fields.unit);
   const { height, now: time, cause } = ctx;
   const bytes = encode(event.schema(), { kind: event.name, ...fields });
   ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
   const { head, seq } = extendThread(ctx, unit, event.name, bytes);
   ctx.put(units, fields.unit, { ...unit, head, seq });
+
   // Every change of a seal's status is followed by its event.
   if (unit.parent !== undefined && event.name.startsWith("seal.")) reportProblems(ctx, fields.unit);
   if (unit.passport === "restricted" && [...CHALLENGE_EVENTS, "seal.activated"].includes(event.name)) {

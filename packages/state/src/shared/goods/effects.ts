@@ -131,7 +131,8 @@ function isWorse(ctx: Context, before: Lot, after: Lot): boolean {
 }
 
 function gainsMarks(ctx: Context, source: Id<"lot">, mixture: Id<"lot">): boolean {
-  const [before, after] = [source, mixture].map((id) => ctx.get(recallCounts, { kind: "lot", id }));
+  const before = ctx.get(recallCounts, { kind: "lot", id: source });
+  const after = ctx.get(recallCounts, { kind: "lot", id: mixture });
   if (after === undefined) return false;
   return (
     after.isPending || after.open > (before?.open ?? 0) || (after.resolved ?? 0) < (before?.resolved ?? 0)
@@ -157,17 +158,17 @@ function sourcesOf(ctx: Context, id: Id<"lot">): ReadonlySet<string> {
   const sources = new Set<string>();
   const ids = [id];
   // The loop also visits the entries that it adds.
-  for (const it of ids) {
-    const lot = ctx.get(lots, it);
+  for (const current of ids) {
+    const lot = ctx.get(lots, current);
     // A preview cannot read a sender's lot.
     if (lot === undefined) continue;
     const { owner, parents, recycledFrom } = lot;
     if (!isSameId(owner, ctx.acting)) {
       sources.add(bytesToKey(owner));
     } else if (parents.length === 0) {
-      sources.add(bytesToKey(recycledFrom || ctx.get(foundStock, it) ? it : owner));
+      sources.add(bytesToKey(recycledFrom || ctx.get(foundStock, current) ? current : owner));
     } else if (ids.length + parents.length > SOURCE_LOTS_MAX) {
-      sources.add(bytesToKey(it));
+      sources.add(bytesToKey(current));
     } else {
       ids.push(...parents);
     }

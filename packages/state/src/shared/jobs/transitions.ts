@@ -123,6 +123,7 @@ export function endJob(
 ): void {
   const job = ctx.require(jobs, id);
   const { licence, royaltyHold, made, scrapped } = job;
+
   for (const { lot, reserved } of job.lots) releaseLot(ctx, { lot, quantity: reserved });
   const unused = job.quantity - made - orderQuota;
   if (licence !== undefined && unused > 0) {
@@ -131,9 +132,11 @@ export function endJob(
   // An emptied hold has already been deleted.
   if (royaltyHold !== undefined && ctx.get(holds, royaltyHold) !== undefined) releaseHold(ctx, royaltyHold);
   for (const unit of job.tested) if (ctx.require(units, unit).status !== "SCRAPPED") voidUnit(ctx, unit);
+
   adjustJobCount(ctx, must(job.machine, "the machine of an open job"), -1);
   closeObject(ctx, job.maker);
   ctx.cancelTimer(JOB_OVERDUE, job.dueBy, { job: id });
+
   const lots = job.lots.map((it) => ({ ...it, reserved: Quantity.of(0) }));
   changeJob(ctx, id, { status, lots, royaltyHold: undefined, tested: [] });
   emitJobEvent(ctx, status === "COMPLETED" ? completed : aborted, { job: id, made, scrapped });

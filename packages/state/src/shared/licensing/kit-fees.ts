@@ -39,6 +39,7 @@ export function postKitFee(
   const kit = ctx.require(kits, id);
   const amount = multiplyAmount(fee, units);
   if (amount === 0) return;
+
   const from = must(hold, "the hold that pays the kit fee");
   const { currency } = ctx.require(holds, from);
   const payee = payeeOrFund(ctx, kit.author);

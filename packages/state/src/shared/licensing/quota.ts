@@ -52,6 +52,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
     check(ctx.now <= licence.until, "DEADLINE_PASSED");
   }
   check(licenceCovers(licence, request), "LICENCE_MISMATCH");
+
   const left = request.test ? licence.testLeft : quotaLeft(licence);
   // L-38: a buyer reserves quota by approving an amendment, and must not learn how much the maker has left.
   const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
@@ -59,6 +60,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   check(stoppingOwner(ctx, licence) === undefined, "WRONG_STATUS", {
     reason: "the design's new owner stopped the licence, so get a new one",
   });
+
   if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }

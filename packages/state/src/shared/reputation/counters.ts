@@ -97,10 +97,12 @@ function countOutcomes(
 ): void {
   if (ctx.get(participants, other)?.status !== "VERIFIED") return;
   if (!isIndependent(ctx, who, other, ctx.now)) return;
+
   const key = { who, side, other: counterpartyKey(ctx, { who, side, other }) };
   const pair = ctx.get(reputationPairs, key) ?? NOTHING_COUNTED;
   const fresh = outcomes.filter((outcome) => !pair[outcome]);
   if (fresh.length === 0) return;
+
   const reputation = reputationOf(ctx, who, side);
   ctx.put(reputationPairs, key, { ...pair, ...Object.fromEntries(fresh.map((outcome) => [outcome, true])) });
   const incremented = Object.fromEntries(fresh.map((outcome) => [outcome, reputation[outcome] + 1]));

@@ -128,6 +128,11 @@ export function verifyPieces(hasher: Hasher, root: Digest, { first, pieces, sibl
   return found !== undefined && equalBytes(found, root);
 }
 
+/**
+ * The complete Merkle tree of one batch, from which slices are proven. Each leaf binds a piece's secret to its
+ * serial number. The depth is always `PIECE_TREE_DEPTH`, and every stored level has an even number of nodes, so each
+ * node has a sibling.
+ */
 export class PieceTree {
   readonly root: Digest;
   readonly serials: readonly string[];

@@ -126,7 +126,7 @@ function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern,
   }
 }
 
-/** Undefined if no pattern can give this serial number. */
+/** The page that would record this serial number, or undefined if no pattern can give it. */
 function pageOfSerial(maker: Id<"acct">, version: Id<"vers">, serial: string) {
   const pattern = patternOf([serial]);
   return pattern && [...serialPages(maker, version, pattern, 1)][0];
@@ -164,12 +164,14 @@ export function releaseSerials(ctx: Context, batch: Id<"lot">, version: Id<"vers
   if (serials?.kind !== "pattern") return;
   const pages = [...serialPages(ctx.acting, version, serials, count)];
   if (pages.some((it) => ctx.get(releasedSerials, it.key)?.length === PAGE_RELEASES_MAX)) return;
+
   for (const { key, range } of pages) {
     ctx.put(releasedSerials, key, [...(ctx.get(releasedSerials, key) ?? []), { ...range, lot }]);
     const used = subtractPositions(ctx.get(usedSerials, key) ?? [], [range]);
     if (used.length > 0) ctx.put(usedSerials, key, used);
     else ctx.remove(usedSerials, key);
   }
+
   const { prefix, suffix, start } = serials;
   const key = { maker: ctx.acting, prefix, suffix };
   const ranges = subtractPositions(ctx.require(serialRanges, key), [

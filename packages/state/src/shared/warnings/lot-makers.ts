@@ -3,7 +3,7 @@ import { type Id, must } from "@touchmark/core";
 import { type Context, includesId, type StateView } from "@touchmark/engine";
 import { batches, lotMakers, lotProducers, lots } from "../../records/materials.ts";
 
-/** Empty for found stock, and for a mixture of several makers' goods. */
+/** The companies that made all of a lot's goods. Found stock and a mixture of several makers' goods have none. */
 export function makersOfLot(state: StateView, id: Id<"lot">): readonly Id<"acct">[] {
   const first = state.get(lots, id)?.batch ?? id;
   const maker = state.get(batches, first)?.maker;

@@ -92,28 +92,40 @@ function addTurn(ctx: Context, account: Id<"acct">): void {
   ctx.put(spreadTurns, SINGLETON_KEY, { first: turns?.first ?? account, last: account });
 }
 
-/** Queues a task that `queueWork` has already charged for. */
+/**
+ * Queues a task that `queueWork` has already charged for. A queue holds the tasks from `first` up to `end`, and the
+ * queues that have tasks form a linked list of turns. A queue's first task therefore adds a turn, and starts the
+ * timer unless there is a backlog already.
+ */
 export function resumeWork(ctx: Context, account: Id<"acct">, task: SpreadTask): void {
   const { first, end } = queueOf(ctx, account);
   ctx.put(spreadTasks, { account, index: end }, task);
   changeQueue(ctx, account, { end: end + 1 });
-  if (first < end) return;
+
+  const hasTurn = first < end;
+  if (hasTurn) return;
   addTurn(ctx, account);
+
   if (ctx.get(recallBacklog, SINGLETON_KEY) !== undefined) return;
   ctx.put(recallBacklog, SINGLETON_KEY, { since: ctx.now });
   scheduleSpread(ctx);
 }
 
-/** Advances the first task of the next queue. `advance` returns the steps left, and can add tasks to that queue. */
+/**
+ * Advances the first task of the next queue. `advance` returns the steps left, and can add tasks to that queue. A
+ * queue that still has tasks goes to the back of the turns, so one participant's work cannot starve the others.
+ */
 export function takeTurn(ctx: Context, advance: (task: SpreadTask, account: Id<"acct">) => number): void {
   const { first: account, last } = ctx.require(spreadTurns, SINGLETON_KEY);
   const { first: index, next } = queueOf(ctx, account);
   if (next === undefined) ctx.remove(spreadTurns, SINGLETON_KEY);
   else ctx.put(spreadTurns, SINGLETON_KEY, { first: next, last });
+
   const task = ctx.require(spreadTasks, { account, index });
   const left = advance(task, account);
   if (left > 0) ctx.put(spreadTasks, { account, index }, { ...task, left });
   else ctx.remove(spreadTasks, { account, index });
+
   const first = left > 0 ? index : index + 1;
   changeQueue(ctx, account, { first, next: undefined });
   if (first < queueOf(ctx, account).end) addTurn(ctx, account);
@@ -139,11 +151,13 @@ export function countRecallTask(ctx: Context, task: RecallTask, by: 1 | -1): voi
   const tasks = before.tasks + by;
   const ownTasks = before.ownTasks + ownChange;
   const steps = before.steps + (ownChange > 0 ? task.left : 0);
+
   if (tasks > 0) ctx.put(spreadProgress, recall, { ...before, tasks, ownTasks, steps });
   else ctx.remove(spreadProgress, recall);
   if (before.tasks === 0 || tasks === 0) {
     ctx.put(recalls, recall, { ...ctx.require(recalls, recall), isSpreading: tasks > 0 });
   }
+
   if (ownChange === 0 || (before.ownTasks > 0 && ownTasks > 0)) return;
   const originator = originatorOf(ctx, recall);
   changeQueue(ctx, originator, { spreading: queueOf(ctx, originator).spreading + by });

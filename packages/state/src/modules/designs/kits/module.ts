@@ -76,10 +76,12 @@ const publish = operation({
     const job = requirePassedTestJob(ctx, testJob);
     const { version, settingsDigest } = job;
     const { currency } = requireAvailableVersion(ctx, version);
+
     const settings = { version, settingsDigest };
     // Settings of a retired kit cannot be republished. They are now free, and nobody may charge for them.
     check(ctx.get(kitSettings, settings) === undefined, "DUPLICATE");
     check(equalBytes(ctx.require(settingsAuthors, settingsDigest), author), "SETTINGS_COPIED");
+
     openObject(ctx, author);
     const kit = ctx.newId("kit");
     const { model: machineModel } = ctx.require(machines, must(job.machine, "the machine of a test job"));
@@ -89,6 +91,7 @@ const publish = operation({
     ctx.put(kitSettings, settings, kit);
     const target = { version, machineModel };
     if (ctx.get(firstKits, target) === undefined) ctx.put(firstKits, target, kit);
+
     ctx.emit(published, { kit, ...summary });
   },
 });

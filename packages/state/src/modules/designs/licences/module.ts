@@ -94,16 +94,19 @@ type NewLicence = Omit<Licence, "used" | "reserved" | "grantedAt" | "status">;
 export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   requireWithin(ctx, until, "deadlineMax");
+
   const record: Licence = { ...licence, used: 0, reserved: 0, grantedAt: ctx.now, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
   ctx.put(licences, id, record);
   fixUnit(ctx, licence.version);
+
   // D-13: a taken licence is for a listed version, which every maker can read.
   if (!taken && !isUnlisted(ctx, licence.version)) {
     ctx.put(versionReaders, { version: licence.version, reader: grantee }, true);
   }
+
   ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
   return id;
 }
@@ -136,6 +139,7 @@ const grant = operation({
     requireNotClosed(ctx, grantee);
     if (machine !== undefined) ctx.require(machines, machine);
     if (order !== undefined) ctx.require(orders, order);
+
     const counts = { quota, scrapLeft: scrap, testLeft: tests };
     const hasUnits = quota > 0 || tests > 0;
     const version = subject.kind === "kit" ? requireLiveKitVersion(ctx, subject.id) : subject.id;
@@ -143,6 +147,7 @@ const grant = operation({
     else check(hasUnits, "QUANTITY_ZERO");
     const { design } = requireLicensable(ctx, version, order);
     if (subject.kind === "version") requireNotOffered(ctx, design);
+
     const restrictions = { machine, order, until };
     addLicence(ctx, { subject, version, grantor, grantee, taken: false, ...counts, ...restrictions });
   },

@@ -243,10 +243,10 @@ export const amendJob = operation({
     changeJob(ctx, job, { lots: withConsumption(ctx.require(jobs, job).lots, taken, -1) });
     dropCertifiedInputs(ctx, outputKeyOf(job, batch), taken);
     const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
-    for (const it of taken) {
-      const restored = restoreToStock(ctx, it, "consumed", job);
+    for (const input of taken) {
+      const restored = restoreToStock(ctx, input, "consumed", job);
       // CO-2: without a replacement, this is the same as a reversal of zero.
-      if (product !== undefined && unmatched.includes(it)) inheritPresentMarks(ctx, product, restored);
+      if (product !== undefined && unmatched.includes(input)) inheritPresentMarks(ctx, product, restored);
     }
     // CO-8: the returned inputs never met the true lots, so they get their copy first.
     linkTrueLots(ctx, job, trueLots, consumed);

@@ -240,10 +240,12 @@ export function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Product
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
     number: fields.number,
   });
+
   const inputs = readReturnable(ctx, fields.consumed);
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
+
   recordCertifiedInputs(ctx, job, { kind: "batch", id: batch }, fields);
   recordBatchInputs(ctx, id, batch, inputs, fields);
   recordStatedDeviation(ctx, id, fields, batch);

@@ -71,7 +71,12 @@ export const convertPiece = operation({
     const job = must(ctx.require(batchDetails, batch).job, "the job of a serialised batch");
     const unit = unitOfPiece(hasher, { batch, position, secret });
     const fields = {
-      ...{ serial, batch, passport, madeOn, bestBefore, owner },
+      serial,
+      batch,
+      passport,
+      madeOn,
+      bestBefore,
+      owner,
       custodian: owner,
       // A failure arrives as a mark, which a vote can withdraw.
       quality: verdict === "PASS" ? verdict : ("NONE" as const),

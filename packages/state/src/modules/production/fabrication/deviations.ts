@@ -99,9 +99,11 @@ export function strictReason(
   if (batch ? isCertifiedBatch(ctx, batch) : ctx.get(certifiedOutputs, { kind: "units", id: job })) {
     return "the output is certified";
   }
+
   if (batch === undefined && linksToFlag(ctx, job) > JOB_UNITS_MAX) {
     return `the job already has more than ${JOB_UNITS_MAX} units and lots, so use a new job`;
   }
+
   if (isSameId(ownerOfVersion(ctx, version), maker)) return undefined;
   const approval = ctx.get(deviationApprovals, { version, maker });
   const isApproved = approval !== undefined && quantity <= approval.quantity && ctx.now <= approval.until;
@@ -114,15 +116,18 @@ function record(ctx: Context, { job, batch, quantity, reason }: Deviation): void
   const { version, maker } = ctx.require(jobs, job);
   const owner = must(ownerOfVersion(ctx, version), "the part's owner");
   const by = authorOf(ctx);
+
   if (!isSameId(owner, maker)) {
     const approval = ctx.require(deviationApprovals, { version, maker });
     const rest = Quantity.of(approval.quantity - quantity);
     if (rest === 0) ctx.remove(deviationApprovals, { version, maker });
     else ctx.put(deviationApprovals, { version, maker }, { ...approval, quantity: rest });
   }
+
   if (batch === undefined) flagUnits(ctx, job);
   ctx.put(deviations, outputKeyOf(job, batch), { by, reason, at: ctx.now });
   if (batch !== undefined) ctx.put(batches, batch, { ...ctx.require(batches, batch), hasDeviation: true });
+
   // DV-5: the output shows the deviation for ever, and can no longer be certified.
   const unit = unitOfVersion(ctx.require(designVersions, version));
   ctx.reportGoods({ kind: "effect", effect: "downgrade", size: { quantity, unit } });

@@ -119,10 +119,12 @@ function failLot(ctx: Context, id: Id<"lot">) {
   countOpening(ctx, ctx.acting);
   const inspected = { lot: id, links: ctx.get(linkCounts, { kind: "lot", id }) ?? 0 };
   if (status === "OPEN") quarantineLot(ctx, id);
+
   // CO-14: if a write-off was wrong, its goods were on the same shelf.
   const key = { owner: ctx.acting, lot: id };
   const lost = ctx.get(writeOffs, key);
   if (lost !== undefined) ctx.put(writeOffs, key, { ...lost, wasQuarantined: true });
+
   // Goods that have left the lot could get its marks through their labels or a correction.
   // A former owner reads the marks too, and must not learn from them that the lot was unused.
   const isShared = transferred || left < registered || isSameId(batch, id);
@@ -131,6 +133,7 @@ function failLot(ctx: Context, id: Id<"lot">) {
   const moveGoods = () => (left > 0 ? splitOff(ctx, id, { quantity: left }) : splitEmptyLot(ctx, id));
   const lot = isShared ? moveGoods() : id;
   if (isShared) ctx.put(failedSplits, key, lot);
+
   return {
     lot,
     failure: openQualityNotice(ctx, "failure", "owner", [{ kind: "lot", id: lot }], { inspected }),
@@ -159,7 +162,7 @@ const QUALITY_STAFF = {
   session: "scoped",
 } as const;
 
-/** QU-1, QU-7 */
+/** QU-1, QU-7: the owner records a lot's inspection. A failure quarantines the goods, and a pass can end rework. */
 export const inspectLot = operation({
   name: "lot.inspect",
   number: 3700,
@@ -218,7 +221,7 @@ export const decide = operation({
   },
 });
 
-/** QU-5 */
+/** QU-5: the laboratory or its standards body agrees to the owner's decision, which resolves the failure. */
 export const resolve = operation({
   name: "lot.resolve",
   number: 3702,
@@ -239,11 +242,13 @@ export const resolve = operation({
     check(standard !== undefined, "NOT_YOURS");
     if (equalBytes(originator, ctx.acting)) requireAccredited(ctx, standard, "certifier", "lab");
     else requireStandardsBody(ctx, standard);
+
     check(requireUnresolved(ctx, id, failure) === decision, "WRONG_STATUS", {
       reason: "the lot's owner has not made this decision",
     });
     // The decision covered the complete lot, but goods that have left it since may have missed the rework.
     if (decision === "rework") requireOwnLabels(ctx.require(lots, id));
+
     setDecision(ctx, failure, { kind: "lot", id }, decision === "rework" ? "reworked" : "accepted");
     showLotOnLabels(ctx, id, ctx.acting);
     ctx.emit(lotResolved, { lot: id, by: ctx.acting, decision, digest });

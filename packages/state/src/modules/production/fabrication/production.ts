@@ -63,16 +63,19 @@ function makeUnits(
   const version = ctx.require(designVersions, job.version);
   check(unitOfVersion(version) === "pcs", "WRONG_STATUS", { reason: "the part is not counted in pieces" });
   check(scrap <= JOB_UNITS_MAX, "QUANTITY_EXCEEDED", { max: JOB_UNITS_MAX });
+
   const inputs = readReturnable(ctx, consumed);
   const output = { ...usage, quantity: units.length };
   recordProduction(ctx, id, job, output);
   recordStatedDeviation(ctx, id, output);
   recordCertifiedInputs(ctx, job, { kind: "units", id }, output);
   recordUnitInputs(ctx, id, inputs, units.length, scrap);
+
   const hasDeviation = (version.part !== undefined && hasDeviatingUnits(ctx, id)) || undefined;
   const ids = units.map((unit) => createUnit(ctx, id, job, { ...unit, hasDeviation }));
   // J-7: a declaration need not name all its materials, so it states no shares.
   if (job.machine !== undefined) recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
+
   if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
   if (ids.length > 0) unitsMade(ctx, job.order, ids);
 }
@@ -166,10 +169,12 @@ export const declare = operation({
     const plan = isBatch ? planWithoutMachine(ctx, output, quantity) : declaredOrderPlan(ctx, output.order);
     reserveLots(ctx, plan, consumed, isBatch ? output.deviation : undefined);
     const { id, job } = addDeclaredJob(ctx, plan, { quantity, consumed, passport, acknowledged });
+
     if (isBatch) {
       makeBatch(ctx, id, job, { ...output, consumed });
       return;
     }
+
     const { order, serials } = output;
     emitJobEvent(ctx, declared, { job: id, maker: job.maker, order, version: job.version, units: quantity });
     const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore: undefined }));

@@ -126,7 +126,13 @@ function addFoundLot(
   // A mapping must not avoid a design's royalties.
   const ownPart = ctx.require(designVersions, version).part && ctx.get(partMappings, { owner, version });
   return importLot(ctx, {
-    ...{ version: ownPart ?? version, quantity, number, licence, maxPerUnit, producedAt, bestBefore },
+    version: ownPart ?? version,
+    quantity,
+    number,
+    licence,
+    maxPerUnit,
+    producedAt,
+    bestBefore,
     pieces: undefined,
     reference: undefined,
     supplier: undefined,

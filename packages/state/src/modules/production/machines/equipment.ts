@@ -227,6 +227,7 @@ export const calibrate = operation({
     const machine = ctx.require(machines, id);
     check(machine.status !== "RETIRED", "WRONG_STATUS", { reason: "the machine is retired" });
     requireIndependent(ctx, machine.owner, auditor);
+
     check(until > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, until, "calibrationMax");
     // Otherwise any auditor could cut short another auditor's calibration.
@@ -235,6 +236,7 @@ export const calibrate = operation({
       "DEADLINE_OUT_OF_BOUNDS",
       { reason: "the current calibration lasts longer" },
     );
+
     ctx.put(machines, id, { ...machine, calibratedUntil: until });
     ctx.emit(machineCalibrated, { machine: id, auditor, standard, until, digest });
   },
@@ -288,6 +290,7 @@ export const accept = operation({
     requireActing(ctx, to);
     requireVerified(ctx, to);
     requireIdle(ctx, id);
+
     closeObject(ctx, from);
     openObject(ctx, to);
     // The calibrating auditor was checked for independence from the seller only, not from the buyer.

@@ -245,6 +245,7 @@ export const certify = operation({
   run(ctx, { unit, totals, evidence }) {
     requireMeterCertifier(ctx, unit);
     requireDistinct(totals.map((it) => it.meter));
+
     const chain = usageChainOf(ctx, unit);
     shieldParts(ctx, unit, totals);
     const record = mapMeters(chain[0], (entry) => {
@@ -256,9 +257,11 @@ export const certify = operation({
         servicedAt: Math.min(entry.servicedAt, value),
       };
     });
+
     putUsage(ctx, unit, record);
     summariseParts(ctx, unit);
     updateAncestors(ctx, unit);
+
     const change = { before: totalsOf(chain), totals: totalsOf(usageChainOf(ctx, unit)) };
     emitUnitEvent(ctx, meterCertified, { unit, certifier: ctx.acting, ...change, evidence });
   },

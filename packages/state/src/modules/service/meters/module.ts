@@ -81,12 +81,14 @@ const plan = operation({
     requireNotOffered(ctx, design);
     check(!wrongful, "WRONG_STATUS", { reason: "a contest of the version was upheld" });
     check(ctx.get(servicePlans, version) === undefined, "DUPLICATE");
+
     requireDistinct(meters.map((it) => it.meter));
     requireDistinct(conditions.map((it) => it.measured));
     const isValid =
       meters.every((it) => it.maxRate?.per !== 0n) && conditions.every((it) => it.min <= it.max);
     check(isValid, "INVALID_BOUNDS");
     if (standard !== undefined) ctx.require(standards, standard);
+
     ctx.put(servicePlans, version, {
       meters,
       unmeteredMax,
@@ -201,12 +203,14 @@ const record = operation({
     if (file !== undefined) {
       check(equalBytes(contentDigestOf(ctx.require(files, file)), report), "CONTENT_MISMATCH");
     }
+
     exchangeParts(ctx, owner, fields);
     const chain = usageChainOf(ctx, unit);
     const service = ctx.newId("srvc");
     const entry = { ...fields, organisation: ctx.acting, totals: totalsOf(chain) };
     ctx.put(services, service, { ...entry, at: ctx.now, previous: chain[0].lastService });
     applyWork(ctx, fields, service);
+
     // U-25: a passport shows the event, so only the record lists the hidden parts.
     const isShown = (part: Id<"unit">) => showsPart(ctx, ctx.require(units, unit), ctx.require(units, part));
     const shown = { removed: removed.filter(isShown), installed: installed.filter((it) => isShown(it.unit)) };

@@ -233,20 +233,33 @@ const claim = operation({
     const claimed = ctx.require(units, unit);
     requireActing(ctx, holdersOf(ctx, claimed).owner);
     check(!isEndOfLife(claimed), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
+
     const warranty = ctx.get(unitWarranties, unit)?.warranties.find((it) => it.number === number);
     if (warranty === undefined || !isClaimable(warranty, businessTime(ctx, ctx.now))) refuse("NO_WARRANTY");
     const { warrantor, arbiter, fee } = warranty;
     check(!equalBytes(warrantor, claimant), "SAME_PARTY");
     check(ctx.get(openWarrantyClaims, { unit, claimant }) === undefined, "DUPLICATE");
+
     openObject(ctx, claimant, ESSENTIAL_OBJECTS);
     const id = ctx.newId("wclm");
     ctx.put(openWarrantyClaims, { unit, claimant }, id);
     const record: WarrantyClaim = {
-      ...{ unit, warranty: number, claimant, warrantor, arbiter, fee, digest, openedAt: ctx.now },
-      ...{ answer: undefined, warrantorStake: undefined, claimantStake: undefined, until: undefined },
+      unit,
+      warranty: number,
+      claimant,
+      warrantor,
+      arbiter,
+      fee,
+      digest,
+      openedAt: ctx.now,
+      answer: undefined,
+      warrantorStake: undefined,
+      claimantStake: undefined,
+      until: undefined,
       hasBackup: true,
       status: "OPEN",
     };
+
     const until = fromNow(ctx, "claimAnswerTerm");
     enterStatus(ctx, id, record, until);
     emitUnitEvent(ctx, claimOpened, { ...about(id, record), warranty: number, digest, until });

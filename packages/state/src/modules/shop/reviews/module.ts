@@ -101,12 +101,14 @@ const create = operation({
     check(status === "SETTLED", "WRONG_STATUS", { expected: "SETTLED" });
     check(ctx.get(orderReviews, order) === undefined, "ALREADY_REVIEWED");
     requireIndependent(ctx, buyer, maker);
+
     const text = file === undefined ? undefined : publishText(ctx, file);
     const sources = sourcesOf(ctx, terms);
     const rating = replaceEarlier(ctx, maker, sources, ctx.get(ratings, maker) ?? NO_RATING);
     const number = rating.reviews;
     const isCounted = sources.length > 0;
     const counted = isCounted && { buyers: rating.buyers + 1, stars: rating.stars + stars };
+
     ctx.put(ratings, maker, { ...rating, ...counted, reviews: number + 1 });
     ctx.put(
       reviews,

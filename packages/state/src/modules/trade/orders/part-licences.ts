@@ -16,9 +16,16 @@ export function grantPartLicence(ctx: Context, order: Id<"ordr">, { terms }: Ord
   revealPart(ctx, terms);
   return addLicence(ctx, {
     subject: { kind: "version", id: version },
-    ...{ version, grantor: buyer, grantee: maker, taken: true, machine: undefined, order },
+    version,
+    grantor: buyer,
+    grantee: maker,
+    taken: true,
+    machine: undefined,
+    order,
     // Scrap avoids no royalty here, so it must not use up the quota.
-    ...{ quota: quantity, scrapLeft: ORDER_UNITS_MAX, testLeft: 0 },
+    quota: quantity,
+    scrapLeft: ORDER_UNITS_MAX,
+    testLeft: 0,
     // Amendments and outages move the order's deadlines, so `endPartLicence` ends the licence instead.
     until: fromNow(ctx, "deadlineMax"),
   });

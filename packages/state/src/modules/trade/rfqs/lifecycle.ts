@@ -243,6 +243,7 @@ function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
   const rfq = ctx.require(rfqs, id);
   const created: Id<"ordr">[] = [];
   const refusal = ctx.attempt(() => created.push(placeOrderForBid(ctx, rfq, bid, bid.quote)), "apply");
+
   if (refusal !== undefined) {
     const isAtFault = refusal.code === "LICENCE_EXHAUSTED" || isStoppedBy(ctx, bid.bidder, bid);
     if (!isAtFault && isStoppedBy(ctx, rfq.buyer, bid)) {
@@ -252,6 +253,7 @@ function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
     endBid(ctx, bid.id, isAtFault ? "FORFEITED" : "RETURNED");
     return false;
   }
+
   const order = must(created[0], "the awarded order");
   endBid(ctx, bid.id, "AWARDED", order);
   awardBonus(ctx, rfq, bid, order);

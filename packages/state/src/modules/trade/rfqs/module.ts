@@ -254,10 +254,12 @@ function requireOpenRfq<Kind extends Bidding["kind"]>(
 ): OpenRfq<Kind> {
   const rfq = ctx.require(rfqs, id);
   const { bidding, until, status } = rfq;
+
   // L-95: these criteria decide who may read the RFQ, so they come before its status and its price limit.
   const { role = "maker", invited } = rfq.eligibility;
   check(invited.length === 0 || includesId(invited, ctx.acting), "NOT_ELIGIBLE", { criterion: "invitation" });
   for (const it of new Set<Role>(["maker", role])) requireRole(ctx, ctx.acting, it);
+
   if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
   if (status !== "OPEN" || until === undefined) return refuse("WRONG_STATUS", { status });
   // R-3: a late bid is refused even if the closing timer is still queued.
@@ -360,10 +362,12 @@ const placeBid = operation({
     const rfq = requireOpenRfq(ctx, id, "open");
     const quote = { unitPrice, dueAt };
     check(isQuoteAllowed(rfq, quote), "QUOTE_OUT_OF_BOUNDS");
+
     const own = findOwnBid(ctx, rfq);
     const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications }, maxDuesPerUnit, own);
     const update = { ...pinned, quote, commitment: undefined, status: "STANDING" } as const;
     const placedId = own === undefined ? addBid(ctx, id, rfq, update, quote) : own.id;
+
     if (own !== undefined) {
       const { tick } = rfq.bidding;
       // An unchanged price is refused even if `tick` is zero, so repeating a bid cannot extend the deadline.
@@ -374,6 +378,7 @@ const placeBid = operation({
       requirePlaceable(ctx, rfq, after, quote);
       ctx.put(bids, own.id, after);
     }
+
     extendDeadline(ctx, id, rfq);
     ctx.emit(quoted, { rfq: id, bid: placedId, bidder: ctx.acting, ...quote });
   },
@@ -439,6 +444,7 @@ export const reveal = operation({
     const bid = ctx.require(bids, id);
     const { rfq: parentId, bidder } = bid;
     requireActing(ctx, bidder);
+
     const rfq = ctx.require(rfqs, parentId);
     const { bidding, until, status } = rfq;
     check(bid.status === "SEALED" && bidding.kind === "sealed", "WRONG_STATUS", {
@@ -447,13 +453,16 @@ export const reveal = operation({
     // A price revealed while others can still commit could be undercut.
     check(status === "REVEALING" || ctx.now > must(until, "the deadline of an open RFQ"), "TOO_EARLY");
     check(ctx.now <= bidding.revealsBy, "DEADLINE_PASSED");
+
     const commitment = bidCommitment(ctx.chain, { rfq: parentId, bidder, ...quote, salt });
     check(bid.commitment !== undefined && equalBytes(commitment, bid.commitment), "REVEAL_MISMATCH");
+
     ctx.put(bids, id, { ...bid, quote, status: "STANDING" });
     ctx.emit(quoted, { rfq: parentId, bid: id, bidder, ...quote });
     if (!isQuoteAllowed(rfq, quote) || !priceCoversDues(termsOfBid(rfq, bid, quote))) {
       endBid(ctx, id, "FORFEITED");
     }
+
     const isLast = rfq.bids.every((it) => ctx.require(bids, it).status !== "SEALED");
     if (isLast) decide(ctx, parentId);
   },
