@@ -1,6 +1,6 @@
 /** The other party and the money of any record. The inbox, forms and pickers show them beside its name. */
 import { Amount, type Id, toId } from "@touchmark/core";
-import { amountDue, type BusinessTime, purchaseTotal } from "@touchmark/state";
+import { amountDue, type BusinessTime, orderTotal, purchaseTotal } from "@touchmark/state";
 import type { InboxItem } from "./inbox.ts";
 
 export type Deal = Pick<InboxItem, "party" | "price">;
@@ -34,11 +34,11 @@ const PARTY_FIELDS = [
 ];
 
 function amountOf(kind: string, fields: Fields, time: BusinessTime): unknown {
-  const { amount, deposit, unitPrice, quantity, offer, lines, payment } = fields;
+  const { amount, deposit, terms, offer, lines, payment } = fields;
   if (kind === "inv") return amountDue(Object(fields), time);
   // An order that is paid outside the ledger can be in a currency that the ledger does not have.
   if (kind === "pord") return Object(payment).kind === "outside" ? undefined : purchaseTotal(Object(lines));
-  if (kind === "ordr") return Number(unitPrice) * Number(quantity);
+  if (kind === "ordr") return terms === undefined ? undefined : orderTotal(Object(terms));
   return Object(offer).price?.amount ?? amount ?? deposit;
 }
 

@@ -21,7 +21,7 @@ export interface DemoOutput {
 }
 
 /** The devnet's private channel. */
-export interface DemoChannel {
+interface DemoChannel {
   readonly id: Id<"chan">;
   /** Creates the channel if necessary, and starts its nodes. Returns the participants' clients in the channel. */
   start(): Promise<Actors>;

@@ -1,8 +1,8 @@
 /** Attacks on a checkout that is saved for other devices. */
 
-import { getInboxNotices, queryMailbox } from "@touchmark/api";
+import { getInbox, getInboxNotices, queryMailbox } from "@touchmark/api";
 import { Amount, idToText, must } from "@touchmark/core";
-import { balances, files } from "@touchmark/state";
+import { balances, files, orders } from "@touchmark/state";
 import { resolveVersion, TaskClient } from "@touchmark/tasks";
 import { enableNotifications } from "@touchmark/tasks/identity";
 import { listEnvelopes, readAddress } from "@touchmark/tasks/internal/messages";
@@ -108,8 +108,20 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     await shop.cancelTicket(cy, ticket);
     expect(await actions()).toEqual([]);
 
-    const order = idToText("ordr", (await buy(cy, await save("cy"))).order);
+    const balanceKey = { account: query.participant, currency: "EUR" };
+    const before = await cy.require(balances, balanceKey);
+    const placed = await buy(cy, await save("cy"));
+    const after = await cy.require(balances, balanceKey);
+
+    const order = idToText("ordr", placed.order);
     for (const step of ["accept", "mark-made", "ship"]) await story.run(`order ${step} ${order} --as mia`);
+
+    // The inbox shows what the buyer has paid, with shipping and tax. The arbiter's fee is only a deposit.
+    const { terms } = await cy.require(orders, placed.order);
+    const inbox = await cy.api.call(getInbox, { participant: query.participant });
+    const item = inbox.items.find((it) => it.record === order);
+    expect(item?.price?.amount).toBe(before.free - after.free - terms.arbiterFee);
+
     await story.run(`order receive ${order} --custody-only --as cy`);
     const notice = {
       outcome: expect.stringMatching(/^The buyer pays [\d.]+ EUR for 1 unit/),
