@@ -109,9 +109,9 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     expect(await actions()).toEqual([]);
 
     const balanceKey = { account: query.participant, currency: "EUR" };
-    const before = await cy.require(balances, balanceKey);
+    const before = must(await cy.get(balances, balanceKey), "a balance");
     const placed = await buy(cy, await save("cy"));
-    const after = await cy.require(balances, balanceKey);
+    const after = must(await cy.get(balances, balanceKey), "a balance");
 
     const order = idToText("ordr", placed.order);
     for (const step of ["accept", "mark-made", "ship"]) await story.run(`order ${step} ${order} --as mia`);
