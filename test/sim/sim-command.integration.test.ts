@@ -142,13 +142,18 @@ test("sim compare measures named forks with several seeds, and its summary follo
   expect(read("recovery-ms-five-regions-honest-leader.svg")).toMatch(/^<svg.*>late<.*>&lt;pbft&gt;</s);
   expect(read("report.html")).not.toContain("NaN");
 
-  // The chart has the costs under an honest leader, and the swaps under a Byzantine one.
+  // The chart has the latency under both leaders, the traffic under an honest one, and the swaps under attack.
   const panels = read("cost-and-gain.svg").split("<svg").slice(2);
-  const plotted = (panel = "") =>
-    Number(/&lt;pbft&gt;(?:, unfair)?: ([\d,.]+) at 4/.exec(panel)?.[1]?.replace(",", ""));
+  const plotted = (panel = "") => Number(/&lt;pbft&gt;: ([\d,.]+) at 4/.exec(panel)?.[1]?.replace(",", ""));
   const [honest, byzantine] = summary.filter((it) => it["protocol"] === "<pbft>");
-  const costs = ["latency_mean_ms", "messages_per_tx", "bytes_per_tx"].map((it) => honest?.[it]);
-  const expected = [...costs, byzantine?.["unfair_percent"]].map((it) => expect.closeTo(Number(it), -0.5));
+  const expected = [
+    honest?.["latency_mean_ms"],
+    byzantine?.["latency_mean_ms"],
+    honest?.["messages_per_tx"],
+    honest?.["bytes_per_tx"],
+    byzantine?.["unfair_percent"],
+    byzantine?.["swapped_percent"],
+  ].map((it) => expect.closeTo(Number(it), -0.5));
   expect(panels.map(plotted)).toEqual(expected);
 
   // A fork does not inherit Touchmark's assumptions.
@@ -157,7 +162,7 @@ test("sim compare measures named forks with several seeds, and its summary follo
   expect(read("report.html")).toMatch(/<h3>&lt;pbft&gt;<\/h3>.*same pipelining/);
 });
 
-test("the researcher's page gives a figure, and the experiment in the output repeats every file", () => {
+test("the researcher's page gives a plot, and the experiment in the output repeats every file", () => {
   const page = readFileSync(join(ROOT, "docs/start/researcher.md"), "utf8");
   const example = JSON.parse(/```json\n(.*?)```/s.exec(page)?.[1] ?? "");
   const protocols = { ...example.protocols, late: "./late.ts" };
@@ -171,12 +176,22 @@ test("the researcher's page gives a figure, and the experiment in the output rep
     JSON.stringify({ ...example, protocols, validators: [4], pairs: 6, seeds: 2 }),
   );
 
-  expect(sim("compare", path("a.json"), "--out", path("first"), "--jobs", "2").status).toBe(0);
+  const { status, stdout } = sim("compare", path("a.json"), "--out", path("first"), "--jobs", "2");
+  expect(status).toBe(0);
   const first = filesIn("first");
   const copy = JSON.parse(first["experiment.json"] ?? "");
   expect(Object.keys(first)).toContain(/`([\w-]+\.svg)`/.exec(page)?.[1]);
   expect(copy).toMatchObject({ regions: example.regions, faults: example.faults, seeds: [1, 2] });
   expect(first["report.html"]).toContain(copy.code);
+  expect(stdout).toContain(`compare ${path("first", "experiment.json")} --out ${path("first", "again")}`);
+  for (const output of [stdout, first["report.html"]]) {
+    expect(output).toContain("A pair is ordered unfairly if");
+    expect(output).toContain("up to 145 ms apart");
+    expect(output).toContain("over 3.48 s");
+    expect(output).toContain("Clopper–Pearson");
+    expect(output).toContain("Clients use only validators 1, 2,");
+    expect(output).toContain("At 2,000 ms, validators 0, 3 are faulty");
+  }
 
   const again = sim("compare", path("first", "experiment.json"), "--out", path("again"), "--jobs", "1");
   expect(again).toMatchObject({ status: 0, stderr: "" });

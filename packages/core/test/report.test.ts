@@ -3,6 +3,7 @@ import { Prng } from "../src/index.ts";
 import {
   type Estimate,
   estimateMean,
+  estimateProportion,
   estimateQuantile,
   linePlot,
   mean,
@@ -40,6 +41,32 @@ test.each([
   [0.95, 1_000, 1.962],
 ])("Student's t at %f with %i degrees of freedom is the tabulated %f", (confidence, degrees, expected) => {
   expect(studentT(confidence, degrees)).toBeCloseTo(expected, 3);
+});
+
+test.each([
+  [0, 8, 3, 0, 0.14247],
+  [30, 30, 10, 0.98778, 1],
+  [1, 5, 2, 0.02521, 0.5561],
+  [50, 100, 1_000, 0.4969, 0.5031],
+])("%i of %i in each of %i runs has the exact binomial interval", (count, total, length, low, high) => {
+  const runs = Array.from({ length }, () => ({ count, total }));
+  expect(estimateProportion(runs)).toEqual({
+    value: count / total,
+    interval: [expect.closeTo(low, 4), expect.closeTo(high, 4)],
+  });
+});
+
+test("a proportion that differs between runs has Student's interval, and a single run has none", () => {
+  const runs = [4, 5, 6].map((count) => ({ count, total: 10 }));
+  expect(estimateProportion(runs)).toEqual(estimateMean([0.4, 0.5, 0.6]));
+  expect(estimateProportion([{ count: 0, total: 10 }])).toEqual({ value: 0, interval: undefined });
+});
+
+test("an axis reaches the value that another plot needs", () => {
+  const series = [{ name: "a", points: [{ x: 0, y: 10 }] }];
+  expect(linePlot({ title: "", x: { label: "" }, y: { label: "", reaches: 400 }, series })).toContain(
+    ">400<",
+  );
 });
 
 test("a quantile interpolates, and one sample has no interval", () => {

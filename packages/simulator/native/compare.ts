@@ -7,12 +7,14 @@ import { compareCapacity } from "./capacity.ts";
 import { describeCode } from "./code-version.ts";
 import type { RunRequest } from "./compare-worker.ts";
 import { type Case, type Point, pointOf, type Run } from "./comparison-metrics.ts";
+import { caseNotes, intervalNotes, runNotes } from "./comparison-notes.ts";
 import {
   type Assumptions,
   assumptionsText,
   comparisonTable,
   createDirectory,
   EXPERIMENT_FILE,
+  REPEAT_DIRECTORY,
   SIMULATION_NOTE,
   writeComparison,
 } from "./comparison-report.ts";
@@ -38,7 +40,7 @@ function help(): string {
 
 Compares Touchmark with leader-ordered PBFT and your forks. It measures latency, traffic, the order of concurrent
 transactions under an honest and a Byzantine leader, and recovery from a crashed leader. Each figure has a 95 %
-confidence interval over the seeds. The 99th percentile has one only from 300 pairs in total.
+confidence interval over the seeds. The output defines the figures and names the methods.
 
 EXPERIMENT is a JSON file, or an example: ${exampleNames().join(", ")}. The file gives the network, the load, the faults,
 the protocols and the seeds. docs/start/researcher.md describes its fields. This is a complete file:
@@ -46,10 +48,10 @@ the protocols and the seeds. docs/start/researcher.md describes its fields. This
   { "regions": [{ "name": "Paris", "delaysMs": [1, 40] }, { "name": "Boston", "delaysMs": [40, 1] }] }
 
   --out DIRECTORY  for report.html, ${EXPERIMENT_FILE}, and the CSV and SVG files (default ${OUT}/NAME for NAME.json)
-  --jobs N         number of worker threads (default: one per core)
+  --jobs N         number of worker threads (default: one per core). It does not change the results
   --help           show this help
 
-To repeat a result, run the ${EXPERIMENT_FILE} in its directory.
+To repeat a result, run the ${EXPERIMENT_FILE} in its directory with another --out.
 `;
 }
 
@@ -112,7 +114,8 @@ async function runExperiment(
         const requests = seeds.map((seed) => ({ ...conditions, ...it, source, seed, pairs }));
         points.push(pointOf(it, protocol, await runAll(workers, requests)));
       }
-      console.log(comparisonTable(it, points.slice(-protocols.length)));
+      const notes = caseNotes(it, experiment.faults).map((note) => `  ${note}\n`);
+      console.log(comparisonTable(it, points.slice(-protocols.length)) + notes.join(""));
       writeComparison(out, points, experiment, assumptions);
     }
   } finally {
@@ -155,12 +158,12 @@ export async function compare(
   createDirectory(out);
   await runExperiment({ ...experiment, code }, known, jobs, out);
 
-  const { seeds } = experiment;
-  if (seeds.length > 1) {
-    console.log(`In parentheses: the 95 % confidence interval over ${seeds.length} seeds.`);
-  }
+  console.log(`${runNotes(experiment).join("\n")}\n`);
+  console.log(`${intervalNotes(experiment).join("\n")}\n`);
   console.log(`${SIMULATION_NOTE} To model CPU time, run sim compare capacity.`);
   console.log(`The CSV and SVG files are in ${out}. Open report.html there to see all plots.`);
-  console.log(`Code: ${code}. To repeat the results, run: sim compare ${copy}`);
+  console.log(
+    `Code: ${code}. To repeat the results, run: sim compare ${copy} --out ${join(out, REPEAT_DIRECTORY)}`,
+  );
   return EXIT_OK;
 }

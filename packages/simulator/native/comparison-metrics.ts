@@ -1,5 +1,11 @@
 /** The figures of `sim compare`. Transactions of one run depend on each other, so each seed is one sample. */
-import { type Estimate, estimateMean, estimateQuantile, mean } from "@touchmark/core/report";
+import {
+  type Estimate,
+  estimateMean,
+  estimateProportion,
+  estimateQuantile,
+  mean,
+} from "@touchmark/core/report";
 import type { Leader, Measurement } from "../src/index.ts";
 
 export interface Case {
@@ -34,17 +40,30 @@ const PERCENT = 100;
 /** With fewer pairs above a percentile, its interval would be much too narrow. */
 const TAIL_PAIRS_MIN = 3;
 
-/** The interval is limited to the possible values, from 0 to `max`. */
-function meanOf(
-  valueIn: (run: Run) => number | undefined,
-  max = Number.POSITIVE_INFINITY,
-): Metric["estimate"] {
+/** The pairs of all seeds together that a percentile needs for an interval. */
+export function pairsForInterval(percentile: number): number {
+  return Math.ceil((TAIL_PAIRS_MIN * PERCENT) / (PERCENT - percentile));
+}
+
+/** The interval is cut at 0. */
+function meanOf(valueIn: (run: Run) => number | undefined): Metric["estimate"] {
   return (runs) => {
     const samples = runs.flatMap((it) => valueIn(it) ?? []);
     if (samples.length === 0) return undefined;
     const { value, interval } = estimateMean(samples);
     if (interval === undefined || !Number.isFinite(value)) return { value, interval: undefined };
-    return { value, interval: [Math.max(0, interval[0]), Math.min(max, interval[1])] };
+    return { value, interval: [Math.max(0, interval[0]), interval[1]] };
+  };
+}
+
+/** The interval is cut at 0 and 100. */
+function percentOfPairs(countIn: (run: Run) => number): Metric["estimate"] {
+  const percent = (share: number) => PERCENT * Math.min(Math.max(share, 0), 1);
+  return (runs) => {
+    const { value, interval } = estimateProportion(
+      runs.map((it) => ({ count: countIn(it), total: it.pairs })),
+    );
+    return { value: percent(value), interval: interval && [percent(interval[0]), percent(interval[1])] };
   };
 }
 
@@ -59,8 +78,7 @@ function latencyPercentile(percentile: number): Metric {
         percentile / PERCENT,
       );
       const pairs = runs.reduce((sum, it) => sum + it.pairs, 0);
-      const tailPairs = (pairs * (PERCENT - percentile)) / PERCENT;
-      return { value, interval: tailPairs < TAIL_PAIRS_MIN ? undefined : interval };
+      return { value, interval: pairs < pairsForInterval(percentile) ? undefined : interval };
     },
   };
 }
@@ -93,14 +111,14 @@ export const METRICS: readonly Metric[] = [
     label: "Pairs ordered unfairly (%)",
     description:
       "Every correct validator received one transaction before any received the other, but it was ordered second.",
-    estimate: meanOf((it) => (PERCENT * it.unfair) / it.pairs, PERCENT),
+    estimate: percentOfPairs((it) => it.unfair),
   },
   {
     name: "swapped_percent",
     label: "Pairs swapped (%)",
     description:
       "The transaction that was submitted second was ordered first. This is fair if their arrival times overlap.",
-    estimate: meanOf((it) => (PERCENT * it.flipped) / it.pairs, PERCENT),
+    estimate: percentOfPairs((it) => it.flipped),
   },
   {
     name: "recovery_ms",

@@ -9,14 +9,19 @@ import {
   formatNumber,
   htmlPage,
   linePlot,
+  type Plot,
   plotGrid,
   type Series,
 } from "@touchmark/core/report";
+import type { Leader } from "../src/index.ts";
 import { type Case, METRICS, type Metric, type Point } from "./comparison-metrics.ts";
+import { caseNotes, intervalNotes, PAIR_DEFINITIONS, runNotes } from "./comparison-notes.ts";
 import { type Experiment, experimentToText } from "./experiment.ts";
 import { UsageError } from "./flags.ts";
 
 export const EXPERIMENT_FILE = "experiment.json";
+/** The suggested directory for a repeated experiment, inside that of its first results. */
+export const REPEAT_DIRECTORY = "again";
 export const SIMULATION_NOTE = "Simulated hosts take no time to compute.";
 
 const COLUMN_GAP = 3;
@@ -25,11 +30,6 @@ const CSV_DIGITS = 6;
 const KEY_COLUMNS = ["network", "leader", "validators", "protocol"] as const;
 
 const CHART_FILE = "cost-and-gain.svg";
-const COSTS = [
-  { name: "latency_mean_ms", title: "Cost: latency, honest leader" },
-  { name: "messages_per_tx", title: "Cost: messages, honest leader" },
-  { name: "bytes_per_tx", title: "Cost: bytes, honest leader" },
-];
 const PERCENT_TICKS = [0, 20, 40, 60, 80, 100];
 
 /** For each protocol's name in the results, what its figures assume. */
@@ -40,8 +40,12 @@ function estimateText({ value, interval }: Estimate): string {
   return interval === undefined ? text(value) : `${text(value)} (${interval.map(text).join("–")})`;
 }
 
+function caseTitle({ network, leader, validators }: Case): string {
+  return `${validators} validators, ${network}, ${leader} leader`;
+}
+
 /** One row for each metric, and one column for each protocol. */
-export function comparisonTable({ network, leader, validators }: Case, points: readonly Point[]): string {
+export function comparisonTable(shown: Case, points: readonly Point[]): string {
   const head = ["", ...points.map((it) => it.protocol)];
   const rows = METRICS.flatMap((metric) => {
     const estimates = points.flatMap((it) => it.estimates.get(metric) ?? []);
@@ -50,7 +54,7 @@ export function comparisonTable({ network, leader, validators }: Case, points: r
   const table = [head, ...rows];
   const widths = head.map((_, at) => COLUMN_GAP + Math.max(...table.map((row) => row[at]?.length ?? 0)));
   const lines = table.map((row) => row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(""));
-  return `${validators} validators, ${network}, ${leader} leader\n${lines.map((it) => `  ${it.trimEnd()}\n`).join("")}`;
+  return `${caseTitle(shown)}\n${lines.map((it) => `  ${it.trimEnd()}\n`).join("")}`;
 }
 
 function csvNumber(value: number | undefined): number | undefined {
@@ -117,33 +121,56 @@ function metricNamed(name: string): Metric {
   );
 }
 
-/** What fair order costs under an honest leader, and what it gains against a Byzantine one. */
+/** What fair order costs under each leader, and what it gains against a Byzantine one. */
 function costAndGainChart(points: readonly Point[], experiment: Experiment): string {
-  const x = validatorsAxis(points);
-  const honest = points.filter((it) => it.leader === "honest");
-  const costs = COSTS.map(({ name: metricName, title }) => {
-    const metric = metricNamed(metricName);
-    return { title, x, y: { label: metric.label }, series: seriesOf(metric, honest) };
+  const panel = (subject: string, metric: Metric, leader: Leader, scale: Partial<Plot["y"]> = {}): Plot => ({
+    title: `${subject}, ${leader} leader`,
+    x: validatorsAxis(points),
+    y: { label: metric.label, ...scale },
+    series: seriesOf(
+      metric,
+      points.filter((it) => it.leader === leader),
+    ),
   });
 
-  const attacked = points.filter((it) => it.leader === "Byzantine");
-  const unfair = seriesOf(metricNamed("unfair_percent"), attacked);
-  const swapped = seriesOf(metricNamed("swapped_percent"), attacked);
-  const gain = {
-    title: "Gain: fewer swaps by a front-running leader",
-    x,
-    y: { label: "Pairs swapped (%)", ticks: PERCENT_TICKS },
-    series: [
-      ...unfair.map((it) => ({ ...it, name: `${it.name}, unfair` })),
-      ...swapped.map((it) => ({ ...it, name: `${it.name}, all`, isDashed: true })),
-    ],
-  };
+  const latency = metricNamed("latency_mean_ms");
+  const latencies = points.flatMap((it) => it.estimates.get(latency) ?? []);
+  const latencyScale = { reaches: Math.max(...latencies.map((it) => it.interval?.[1] ?? it.value)) };
+  const percentScale = { ticks: PERCENT_TICKS };
+  const panels = [
+    panel("Cost: latency", latency, "honest", latencyScale),
+    panel("Cost: latency", latency, "Byzantine", latencyScale),
+    panel("Cost: messages", metricNamed("messages_per_tx"), "honest"),
+    panel("Cost: bytes", metricNamed("bytes_per_tx"), "honest"),
+    panel("Gain: pairs ordered unfairly", metricNamed("unfair_percent"), "Byzantine", percentScale),
+    panel("Gain: pairs swapped", metricNamed("swapped_percent"), "Byzantine", percentScale),
+  ];
 
   const { name, seeds, pairs, transactionsPerSecond } = experiment;
   const load =
     transactionsPerSecond === 0 ? "" : ` and ${transactionsPerSecond} other transactions per second`;
-  const note = `Each run has ${pairs} pairs${load}. Bars: 95 % confidence interval over ${seeds.length} seeds. ${SIMULATION_NOTE}`;
-  return plotGrid(`What fair order costs and gains: ${name}`, [...costs, gain], note);
+  const statistics =
+    seeds.length === 1
+      ? "Each point is from one seed."
+      : `Each point is the mean of ${seeds.length} seeds, and its bar is the 95 % confidence interval.`;
+  return plotGrid(`What fair order costs and gains: ${name}`, panels, [
+    `Lower is better in every plot. ${statistics}`,
+    `Each run has ${pairs} pairs${load}. The Byzantine leader tries to swap each pair. ${SIMULATION_NOTE}`,
+    ...PAIR_DEFINITIONS,
+  ]);
+}
+
+function listHtml(sentences: readonly string[]): string {
+  return `<ul>${sentences.map((it) => `<li>${escapeHtml(it)}</li>`).join("")}</ul>`;
+}
+
+function notesHtml(points: readonly Point[], experiment: Experiment): readonly string[] {
+  const cases = new Map(points.map((it) => [caseTitle(it), caseNotes(it, experiment.faults)]));
+  const affected = [...cases].filter(([, notes]) => notes.length > 0);
+  return [
+    `<h2>How to read the results</h2>${listHtml([...runNotes(experiment), ...intervalNotes(experiment)])}`,
+    ...affected.map(([title, notes]) => `<h3>${escapeHtml(title)}</h3>${listHtml(notes)}`),
+  ];
 }
 
 export function assumptionsText(assumptions: Assumptions): string {
@@ -152,10 +179,7 @@ export function assumptionsText(assumptions: Assumptions): string {
 }
 
 function assumptionsHtml(assumptions: Assumptions): readonly string[] {
-  const sections = [...assumptions].map(([name, own]) => {
-    const items = own.map((it) => `<li>${escapeHtml(it)}</li>`);
-    return `<h3>${escapeHtml(name)}</h3><ul>${items.join("")}</ul>`;
-  });
+  const sections = [...assumptions].map(([name, own]) => `<h3>${escapeHtml(name)}</h3>${listHtml(own)}`);
   const shared =
     "All protocols get the same network, load and seeds. Correct validators have exact clocks, and disks take no time.";
   return [`<h2>What each protocol assumes</h2><p>${shared}</p>`, ...sections];
@@ -178,12 +202,10 @@ export function writeComparison(
   assumptions: Assumptions,
 ): void {
   const write = (name: string, text: string) => writeFileSync(join(directory, name), text);
-  const { seeds, pairs } = experiment;
   const experimentText = experimentToText(experiment, directory);
   const parts = [
-    `<p>To repeat these results, run <code>sim compare ${EXPERIMENT_FILE}</code> on the <a href="#experiment">experiment</a>. Data: <a href="summary.csv">summary.csv</a>, <a href="runs.csv">runs.csv</a>. Each plot links to its SVG file.</p>`,
-    `<p>Each point combines simulated runs with ${seeds.length} seeds, and its bar is the 95 % confidence interval.
-A run has ${pairs} pairs of concurrent transactions. ${SIMULATION_NOTE} With a Byzantine leader, the first f validators
+    `<p>To repeat these results, run <code>sim compare ${EXPERIMENT_FILE} --out ${REPEAT_DIRECTORY}</code> on the <a href="#experiment">experiment</a>. Data: <a href="summary.csv">summary.csv</a>, <a href="runs.csv">runs.csv</a>. Each plot links to its SVG file.</p>`,
+    `<p>${SIMULATION_NOTE} With a Byzantine leader, the first f validators
 try to swap each pair. Where leaders take turns, as in Tendermint, the correct validators lead the other heights.</p>`,
   ];
 
@@ -191,7 +213,8 @@ try to swap each pair. Where leaders take turns, as in Tendermint, the correct v
   write(CHART_FILE, `${chart}\n`);
   parts.push(
     `<a href="${CHART_FILE}">${chart}</a>`,
-    "<p>A swap is unfair if every correct validator received one transaction before any received the other. The dashed lines also count pairs whose arrival times overlap. A stronger attack may swap more of those.</p>",
+    "<p>Swapped pairs include those whose arrival times overlap, for which either order is fair. A stronger attack may swap more of those.</p>",
+    ...notesHtml(points, experiment),
     ...assumptionsHtml(assumptions),
   );
 

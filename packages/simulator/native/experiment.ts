@@ -113,7 +113,7 @@ export function delaysOf(regions: readonly Region[]): Delays {
   return regions.map((it) => it.delaysMs.map(fromMillis));
 }
 
-function outageOf({ kind, validators, fromMs, untilMs }: ExperimentFault): Outage {
+export function outageOf({ kind, validators, fromMs, untilMs }: ExperimentFault): Outage {
   const until = untilMs === undefined ? undefined : fromMillis(untilMs);
   return { kind, validators, from: fromMillis(fromMs), until };
 }

@@ -21,6 +21,7 @@ export {
   healthyValidators,
   type Outage,
   type PairsOptions,
+  pairGapMax,
   startOfPair,
   TRANSACTION_BYTES,
 } from "./fairness/plans.ts";

@@ -5,6 +5,7 @@ export { linePlot, type Plot, plotGrid, type Series } from "./plot.ts";
 export {
   type Estimate,
   estimateMean,
+  estimateProportion,
   estimateQuantile,
   mean,
   median,

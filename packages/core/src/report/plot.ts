@@ -24,6 +24,8 @@ interface Axis {
   readonly isLog?: boolean;
   /** The values of the grid lines, in ascending order. The first and the last are the ends of the axis. */
   readonly ticks?: readonly number[];
+  /** Without `ticks`, the axis extends at least to this value, so that several plots can share a scale. */
+  readonly reaches?: number;
   /** For the x axis: draws the series side by side at each tick, so that their error bars do not overlap. */
   readonly isDiscrete?: boolean;
 }
@@ -57,8 +59,8 @@ const SERIES_GAP = 5;
 const SERIES_GAP_SINGLE = 40;
 /** An estimate, because the viewer chooses the font. */
 const CHARACTER_WIDTH = 7;
-/** Readers with colour blindness can distinguish these colours (Okabe and Ito). */
-const COLOURS = ["#0072b2", "#e69f00", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#555555"] as const;
+/** Readers with colour blindness can distinguish these colours (Okabe and Ito). The first four differ most. */
+const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#d55e00", "#56b4e9", "#555555"] as const;
 /** Paths from a point. They distinguish the series in a print without colours. */
 const MARKERS = [
   "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0", // circle
@@ -92,9 +94,9 @@ function roundValues(min: number, max: number, factors: readonly number[]): read
   );
 }
 
-function ticksOf({ isLog, ticks }: Axis, values: readonly number[]): readonly number[] {
+function ticksOf({ isLog, ticks, reaches = 0 }: Axis, values: readonly number[]): readonly number[] {
   if (ticks !== undefined) return ticks;
-  const max = Math.max(...values) || 1;
+  const max = Math.max(reaches, ...values) || 1;
   if (isLog === true) {
     const fine = roundValues(Math.min(...values), max, ROUND_FACTORS);
     return fine.length <= INTERVALS_MAX + 1 ? fine : roundValues(Math.min(...values), max, [1]);
@@ -238,11 +240,15 @@ ${[...grid, ...lines, ...note].join("\n")}
 }
 
 const GRID_COLUMNS = 2;
-/** The space above a grid for its title, and below it for its note. */
+/** The space above a grid for its title. */
 const GRID_MARGIN = 32;
 
-/** One SVG image with several narrow plots. It omits those without points. */
-export function plotGrid(title: string, plots: readonly Omit<Plot, "isNarrow">[], note: string): string {
+/** One SVG image with several narrow plots. It omits those without points. Each note is one line. */
+export function plotGrid(
+  title: string,
+  plots: readonly Omit<Plot, "isNarrow">[],
+  notes: readonly string[],
+): string {
   const images = plots.map((it) => linePlot({ ...it, isNarrow: true })).filter((it) => it !== "");
   const rowHeight = Math.max(0, ...images.map((it) => Number(/ height="(\d+)"/.exec(it)?.[1])));
   const panels = images.map((image, at) => {
@@ -252,10 +258,14 @@ export function plotGrid(title: string, plots: readonly Omit<Plot, "isNarrow">[]
   });
 
   const width = GRID_COLUMNS * NARROW;
-  const height = Math.ceil(images.length / GRID_COLUMNS) * rowHeight + 2 * GRID_MARGIN;
+  const panelsEnd = GRID_MARGIN + Math.ceil(images.length / GRID_COLUMNS) * rowHeight;
+  const height = panelsEnd + (notes.length + 1) * LEGEND_ROW;
+  const lines = notes.map(
+    (note, at) =>
+      `<text x="${width / 2}" y="${panelsEnd + (at + 1) * LEGEND_ROW}" text-anchor="middle" font-style="italic">${escapeHtml(note)}</text>`,
+  );
   return `${svgStart(width, height, escapeHtml(title))}
 <text x="${width / 2}" y="22" text-anchor="middle" font-size="16" font-weight="600">${escapeHtml(title)}</text>
-${panels.join("\n")}
-<text x="${width / 2}" y="${height - 12}" text-anchor="middle" font-style="italic">${escapeHtml(note)}</text>
+${[...panels, ...lines].join("\n")}
 </svg>`;
 }

@@ -40,16 +40,22 @@ function probabilityWithin(angle: number, degrees: number): number {
   return isOdd ? (2 / Math.PI) * (angle + Math.sin(angle) * sum) : Math.sin(angle) * sum;
 }
 
-/** The two-sided critical value of Student's t, such as 2.262 for a confidence of 0.95 and 9 degrees of freedom. */
-export function studentT(confidence: number, degrees: number): number {
+/** The value from 0 to `max` at which an increasing function reaches `target`. */
+function solve(increasing: (value: number) => number, target: number, max: number): number {
   let low = 0;
-  let high = Math.PI / 2;
+  let high = max;
   for (let step = 0; step < BISECTION_STEPS; step++) {
     const middle = (low + high) / 2;
-    if (probabilityWithin(middle, degrees) < confidence) low = middle;
+    if (increasing(middle) < target) low = middle;
     else high = middle;
   }
-  return Math.sqrt(degrees) * Math.tan(low);
+  return low;
+}
+
+/** The two-sided critical value of Student's t, such as 2.262 for a confidence of 0.95 and 9 degrees of freedom. */
+export function studentT(confidence: number, degrees: number): number {
+  const angle = solve((it) => probabilityWithin(it, degrees), confidence, Math.PI / 2);
+  return Math.sqrt(degrees) * Math.tan(angle);
 }
 
 /** The samples must be independent: pass one for each seed, not one for each transaction. */
@@ -60,6 +66,42 @@ export function estimateMean(samples: readonly number[]): Estimate {
   const standardError = Math.sqrt(mean(samples.map((it) => (it - value) ** 2)) / degrees);
   const margin = studentT(CONFIDENCE, degrees) * standardError;
   return { value, interval: [value - margin, value + margin] };
+}
+
+/** The probability of at least `count` successes in `total` trials. Logarithms keep the terms from underflowing. */
+function probabilityOfAtLeast(count: number, total: number, chance: number): number {
+  const logOdds = Math.log(chance) - Math.log1p(-chance);
+  let logTerm = total * Math.log1p(-chance);
+  let fewer = 0;
+  for (let successes = 0; successes < count; successes++) {
+    fewer += Math.exp(logTerm);
+    logTerm += logOdds + Math.log((total - successes) / (successes + 1));
+  }
+  return 1 - fewer;
+}
+
+/** The lower end of the exact binomial (Clopper–Pearson) interval. */
+function lowestChance(count: number, total: number): number {
+  return solve((chance) => probabilityOfAtLeast(count, total, chance), (1 - CONFIDENCE) / 2, 1);
+}
+
+/**
+ * The mean share of successes in independent runs. If all runs have the same share, Student's interval would
+ * have no width. The result then has the exact binomial interval of all trials, which assumes that the trials
+ * are independent too.
+ */
+export function estimateProportion(
+  runs: readonly { readonly count: number; readonly total: number }[],
+): Estimate {
+  const shares = runs.map((it) => it.count / it.total);
+  const isConstant = runs.length > 1 && new Set(shares).size === 1;
+  if (!isConstant) return estimateMean(shares);
+
+  const count = runs.reduce((sum, it) => sum + it.count, 0);
+  const total = runs.reduce((sum, it) => sum + it.total, 0);
+  const low = lowestChance(count, total);
+  const high = 1 - lowestChance(total - count, total);
+  return { value: count / total, interval: [low, high] };
 }
 
 /**

@@ -56,6 +56,11 @@ export function defaultJitter(delays: Delays): SimTime {
   return Math.min(meanOf(delays), JITTER_MAX);
 }
 
+/** The longest time between the two transactions of a pair. */
+export function pairGapMax(delays: Delays): SimTime {
+  return CONCURRENT_WITHIN * meanOf(delays);
+}
+
 /** The time at which a pair starts, counted from 1. The load ends with the last pair. */
 export function startOfPair(pair: number, delays: Delays): SimTime {
   return pair * Math.max(PAIR_EVERY_MIN, PAIR_EVERY_DELAYS * meanOf(delays));
@@ -85,7 +90,7 @@ export function pairSubmissions(options: PairsOptions): readonly Submission[] {
   return Array.from({ length: options.pairs }, (_, pair) => {
     const [first = 0, second = first] = prng.shuffle(healthy);
     const at = startOfPair(pair + 1, delays);
-    const gap = 1 + prng.below(CONCURRENT_WITHIN * meanOf(delays));
+    const gap = 1 + prng.below(pairGapMax(delays));
     return [submit(at, first, transactionBytes), submit(at + gap, second, transactionBytes)];
   }).flat();
 }
