@@ -64,6 +64,6 @@ function toleranceWarnings({ leader, validators }: Case, faults: Faults): readon
 }
 
 /** How the faults affect one case. */
-export function caseNotes(it: Case, faults: Faults): readonly string[] {
-  return [...clientNotes(it, faults), ...toleranceWarnings(it, faults)];
+export function caseNotes(testCase: Case, faults: Faults): readonly string[] {
+  return [...clientNotes(testCase, faults), ...toleranceWarnings(testCase, faults)];
 }
