@@ -116,7 +116,7 @@ class Producer {
 
   async addOrders(plan: ManufacturingPlan, count: number): Promise<void> {
     let open: { readonly steps: Steps; step: Step | undefined }[] = [];
-    for (let started = 0; started < count || open.length > 0; ) {
+    for (let started = 0; started < count || open.length > 0;) {
       for (const end = Math.min(count, started + NEW_ORDERS_PER_BLOCK); started < end; started++) {
         const steps = newOrderSteps(plan, (dimension, items) => chooseIndex(started, dimension, items));
         open.push({ steps, step: steps.next().value ?? undefined });

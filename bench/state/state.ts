@@ -73,7 +73,7 @@ async function measureNode(load: Load, { accounts, idAt }: Accounts, settings: S
   const idleMegabytes = megabytesOf(network.pidOf(0));
   let megabytes = idleMegabytes;
   const payees = () => Array.from({ length: OPS_MAX }, () => idAt(prng.below(accounts)));
-  for (let sent = 0; sent * OPS_MAX < payments; ) {
+  for (let sent = 0; sent * OPS_MAX < payments;) {
     progress.count("Payments", sent * OPS_MAX, payments);
     await load.submitAll(
       Array.from({ length: 8 }, () => load.transfersTo(sent++, payees())),

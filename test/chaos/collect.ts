@@ -31,7 +31,7 @@ async function operatorApi({ url, chain, home }: Host): Promise<Api> {
 
 async function blocksOf(api: Api): Promise<readonly (Block & { readonly isEmpty: boolean })[]> {
   const blocks: BlockSummary[] = [];
-  for (let before = (await api.status()).finalHeight + 1; before > 1; ) {
+  for (let before = (await api.status()).finalHeight + 1; before > 1;) {
     const { items } = await api.call(listBlocks, { before, limit: PAGE });
     blocks.push(...items);
     before = items.at(-1)?.height ?? 0;
@@ -82,7 +82,7 @@ function transfersOf(network: Network, chain: ChainName, { events }: Transaction
 async function ledgerOf(network: Network, chain: ChainName, api: Api): Promise<LedgerTransaction[]> {
   const ledger: LedgerTransaction[] = [];
   for (const { height } of (await blocksOf(api)).filter((it) => !it.isEmpty)) {
-    for (let from: number | undefined = 0; from !== undefined; ) {
+    for (let from: number | undefined = 0; from !== undefined;) {
       const page = await api.block(Height.of(height), { from });
       for (const it of await Promise.all(page.transactions.map(({ txid }) => api.transaction(txid)))) {
         const transfers = transfersOf(network, chain, it);

@@ -195,7 +195,7 @@ export class Network {
   /** Waits until the nodes respond and have at least this height. Each new height restarts the time limit. */
   async untilReady(hosts: readonly Host[], height = 0): Promise<void> {
     for (const host of hosts) {
-      for (let reached = -1; reached < height; ) {
+      for (let reached = -1; reached < height;) {
         const what = reached < 0 ? "to respond" : `to get from height ${reached} to ${height}`;
         reached = await this.until(`${host.name} ${what}`, async () => {
           const current = await this.heightOf(host);

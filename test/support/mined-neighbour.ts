@@ -32,7 +32,7 @@ export async function leafOf(
   key: Uint8Array,
 ): Promise<Digest | undefined> {
   const target = keyHashOf(nativeHasher, key);
-  for (let bits = 10; ; ) {
+  for (let bits = 10; ;) {
     const neighbour = mineNeighbour(target, bits);
     const proof = await prove(neighbour);
     if (proof.kind !== "vacant" && proof.kind !== "occupied") throw new Error("expected an absence proof");

@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 
 describe("bytes", () => {
-  test("hex round-trips, and uppercase or odd-length input is rejected", () => {
-    fc.assert(
+  test("hex round-trips, and uppercase or odd-length input is rejected", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const text = core.bytesToHex(bytes);
         expect(text).toBe(Buffer.from(bytes).toString("hex"));
@@ -17,7 +17,7 @@ describe("bytes", () => {
     }
   });
 
-  test("UTF-8 conversion matches TextEncoder and a strict TextDecoder", () => {
+  test("UTF-8 conversion matches TextEncoder and a strict TextDecoder", async () => {
     const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
     const platform = (bytes: Uint8Array): string | undefined => {
       try {
@@ -26,13 +26,13 @@ describe("bytes", () => {
         return undefined;
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 60 }), (text) => {
         if (text.isWellFormed()) expect(core.utf8ToBytes(text)).toEqual(new TextEncoder().encode(text));
         else expect(core.utf8Length(text)).toBe(-1);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 6 }), (bytes) => {
         expect(core.bytesToUtf8(bytes)).toBe(platform(bytes));
       }),
@@ -49,8 +49,8 @@ describe("bytes", () => {
     }
   });
 
-  test("compareBytes and equalBytes agree with comparing hex strings", () => {
-    fc.assert(
+  test("compareBytes and equalBytes agree with comparing hex strings", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 5 }), fc.uint8Array({ maxLength: 5 }), (a, b) => {
         const [x, y] = [core.bytesToHex(a), core.bytesToHex(b)];
         expect(Math.sign(core.compareBytes(a, b))).toBe(x < y ? -1 : x > y ? 1 : 0);
@@ -59,10 +59,10 @@ describe("bytes", () => {
     );
   });
 
-  test("bytesToKey produces one character per byte and round-trips", () => {
+  test("bytesToKey produces one character per byte and round-trips", async () => {
     const twenty = fc.uint8Array({ minLength: 20, maxLength: 20 });
     const thirtyTwo = fc.uint8Array({ minLength: 32, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 70 }), twenty, thirtyTwo), (bytes) => {
         const key = core.bytesToKey(bytes);
         expect(Uint8Array.from(key, (character) => character.charCodeAt(0))).toEqual(bytes);

@@ -63,8 +63,8 @@ describe("W-11 id strings", () => {
     expect(core.fromBech32m(encodeWords("lot", [0, 4]))).toEqual({ prefix: "lot", bytes: Uint8Array.of(1) });
   });
 
-  test("W-11 every id round-trips, and an id of another kind is rejected", () => {
-    fc.assert(
+  test("W-11 every id round-trips, and an id of another kind is rejected", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...KINDS),
         fc.uint8Array({ minLength: 20, maxLength: 20 }),

@@ -111,7 +111,7 @@ describe("JSON", () => {
     );
   });
 
-  test("W-12 every valid value round-trips through JSON text", () => {
+  test("W-12 every valid value round-trips through JSON text", async () => {
     const anyLot = fc.record({
       id: fc.uint8Array({ minLength: 20, maxLength: 20 }).map((bytes) => toId("lot", bytes)),
       left: fc.integer({ min: 0, max: 1_000 }),
@@ -121,7 +121,7 @@ describe("JSON", () => {
       isOpen: fc.boolean(),
       parts: fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anyLot, (value) => {
         const json: unknown = JSON.parse(JSON.stringify(toJson(lot, value)));
         expect(fromJson(lot, json)).toEqual(value);

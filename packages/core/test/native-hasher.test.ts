@@ -17,8 +17,8 @@ describe("the native hasher", () => {
     }
   });
 
-  test("W-9 matches the portable hasher for views at any offset", () => {
-    fc.assert(
+  test("W-9 matches the portable hasher for views at any offset", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), fc.nat(40), (bytes, offset) => {
         const larger = new Uint8Array(bytes.length + offset + 3).fill(0xaa);
         larger.set(bytes, offset);
@@ -28,8 +28,8 @@ describe("the native hasher", () => {
     );
   });
 
-  test("W-9 hashing in chunks equals hashing the whole input, natively and portably", () => {
-    fc.assert(
+  test("W-9 hashing in chunks equals hashing the whole input, natively and portably", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 200 })), (chunks) => {
         for (const hasher of [nativeHasher, portableHasher]) {
           const hash = hasher.createSha256();
@@ -51,11 +51,11 @@ describe("the native hasher", () => {
     }
   });
 
-  test("W-9 matches the portable hasher for levels of any size", () => {
+  test("W-9 matches the portable hasher for levels of any size", async () => {
     const pairs = fc
       .nat(70)
       .chain((count) => fc.uint8Array({ minLength: count * PAIR_BYTES, maxLength: count * PAIR_BYTES }));
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (level) => {
         expect(nativeHasher.sha256Pairs(level)).toEqual(portableHasher.sha256Pairs(level));
       }),

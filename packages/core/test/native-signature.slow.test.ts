@@ -23,7 +23,7 @@ const SIGNERS = [nativeSigner, portableSigner];
 const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 });
 
 describe("the native signers", () => {
-  test("W-28 every verifier accepts every signer's signatures and rejects them after a bit flip", () => {
+  test("W-28 every verifier accepts every signer's signatures and rejects them after a bit flip", async () => {
     const property = fc.property(
       fc.constantFrom(...SIGNATURE_ALGORITHMS),
       seeds,
@@ -42,11 +42,11 @@ describe("the native signers", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 25 });
+    await fc.assert(property, { numRuns: 25 });
   });
 
-  test("W-28 native and portable Ed25519 signatures are identical", () => {
-    fc.assert(
+  test("W-28 native and portable Ed25519 signatures are identical", async () => {
+    await fc.assert(
       fc.property(seeds, fc.uint8Array({ maxLength: 300 }), (seed, message) => {
         const secret = secretKeyFromSeed("ed25519", seed);
         const [native, portable] = [nativeSigner(secret), portableSigner(secret)];
@@ -115,19 +115,19 @@ describe("the native verifiers", () => {
     }
   });
 
-  test("W-26 the native and portable key checks agree on random keys", () => {
+  test("W-26 the native and portable key checks agree on random keys", async () => {
     const keys = fc.uint8Array({ minLength: 31, maxLength: 34 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...SIGNATURE_ALGORITHMS), keys, (algorithm, key) => {
         expect(nativeIsRegistrableKey(algorithm, key)).toBe(isRegistrableKey(algorithm, key));
       }),
     );
   });
 
-  test("W-26 the native and portable key checks agree on which compressed P-256 keys are on the curve", () => {
+  test("W-26 the native and portable key checks agree on which compressed P-256 keys are on the curve", async () => {
     const results = new Set<boolean>();
     const coordinates = fc.oneof(seeds, fc.constantFrom(new Uint8Array(32), new Uint8Array(32).fill(255)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(2, 3), coordinates, (prefix, x) => {
         const key = Uint8Array.of(prefix, ...x);
         const isAccepted = nativeIsRegistrableKey("p256", key);

@@ -43,8 +43,8 @@ const anyScalar = fc.oneof(
 );
 
 describe("P-256 low-s normalisation", () => {
-  test("W-24 s and n - s both normalise to the lower of the two", () => {
-    fc.assert(
+  test("W-24 s and n - s both normalise to the lower of the two", async () => {
+    await fc.assert(
       fc.property(anyScalar, anyScalar, (r, s) => {
         const isLow = 2n * s < ORDER;
         const low = isLow ? s : ORDER - s;
@@ -70,17 +70,17 @@ describe("P-256 low-s normalisation", () => {
 });
 
 describe("DER", () => {
-  test("W-25 raw signatures round-trip through DER", () => {
-    fc.assert(
+  test("W-25 raw signatures round-trip through DER", async () => {
+    await fc.assert(
       fc.property(anyScalar, anyScalar, (r, s) => {
         expect(p256SignatureFromDer(p256SignatureToDer(raw(r, s)))).toEqual(raw(r, s));
       }),
     );
   });
 
-  test("W-25 any accepted DER re-encodes to the same bytes", () => {
+  test("W-25 any accepted DER re-encodes to the same bytes", async () => {
     const near = fc.tuple(anyScalar, anyScalar, fc.nat(71), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(near, ([r, s, at, change]) => {
         const der = p256SignatureToDer(raw(r, s));
         const changed = der.map((byte, index) => (index === at % der.length ? byte ^ change : byte));
@@ -91,8 +91,8 @@ describe("DER", () => {
     );
   });
 
-  test("W-25 random bytes are rejected or canonical, and never throw", () => {
-    fc.assert(
+  test("W-25 random bytes are rejected or canonical, and never throw", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 90 }), (bytes) => {
         const read = p256SignatureFromDer(bytes);
         expect(read && p256SignatureToDer(read)).toBeOneOf([undefined, bytes]);
@@ -141,9 +141,9 @@ describe("key registration", () => {
 });
 
 describe("secret keys", () => {
-  test("W-28 any seed gives a deterministic key for both algorithms", () => {
+  test("W-28 any seed gives a deterministic key for both algorithms", async () => {
     const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(seed, fc.constantFrom(...SIGNATURE_ALGORITHMS), (bytes, algorithm) => {
         const secret = secretKeyFromSeed(algorithm, bytes);
         expect(isSecretKey(algorithm, secret.bytes)).toBe(true);
@@ -175,7 +175,7 @@ describe("secret keys", () => {
     expect(secret.bytes).toEqual(new Uint8Array(32).fill(7));
   });
 
-  test("W-28 portable signatures are deterministic, have a low s and verify", () => {
+  test("W-28 portable signatures are deterministic, have a low s and verify", async () => {
     const property = fc.property(
       fc.constantFrom(...SIGNATURE_ALGORITHMS),
       fc.uint8Array({ minLength: 32, maxLength: 32 }),
@@ -189,6 +189,6 @@ describe("secret keys", () => {
         if (algorithm === "p256") expect(normalizeP256(signature)).toBe(signature);
       },
     );
-    fc.assert(property, { numRuns: 30 });
+    await fc.assert(property, { numRuns: 30 });
   });
 });

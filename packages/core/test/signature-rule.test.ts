@@ -127,12 +127,12 @@ describe.each(VERIFIERS)("the %s verifier", (_, verifier) => {
     }
   });
 
-  test("W-27 gives the same results in a batch as in single calls", () => {
+  test("W-27 gives the same results in a batch as in single calls", async () => {
     const good = [ED25519, P256, signedBy("ed25519", 4), signedBy("p256", 4)];
     const bad = good.map((item) => ({ ...item, message: utf8ToBytes("another") }));
     const short = good.map((item) => ({ ...item, signature: item.signature.subarray(1) }));
     const choose = fc.array(fc.constantFrom(...good, ...bad, ...short), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(choose, (items) => {
         const singly = Uint8Array.from(items, (item) => Number(verifier.verify(item)));
         expect(verifier.verifyBatch(items)).toEqual(singly);

@@ -39,10 +39,7 @@ export const OPPORTUNITY = "Ignoring it costs only an opportunity.";
 export const DUE_DATE = "Its deadline is the due date of an order in production, as for order.make.";
 
 type Classification =
-  | readonly [DeadlineCase, ...DeadlineCase[]]
-  | typeof NO_DEADLINE
-  | typeof OPPORTUNITY
-  | typeof DUE_DATE;
+  readonly [DeadlineCase, ...DeadlineCase[]] | typeof NO_DEADLINE | typeof OPPORTUNITY | typeof DUE_DATE;
 
 /** For each inbox action, either the stories in which its deadline can cost a party, or why it needs none. */
 export type Deadlines<Action extends InboxAction> = Readonly<Record<Action, Classification>>;

@@ -88,7 +88,7 @@ describe("T-12 snapshots", () => {
   test("T-12 an import that restarts after each item resumes with the next item", () => {
     const store = new MemoryStore();
     const requested: string[] = [];
-    for (let isComplete = false; !isComplete; ) {
+    for (let isComplete = false; !isComplete;) {
       const running = beginImport(CHAIN, store, source);
       requested.push(nameOfNext(running));
       expect(StateStore.open(catalog, CHAIN, store)).toMatchObject({ code: "STATE_UNFINISHED" });

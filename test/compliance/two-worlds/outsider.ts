@@ -120,7 +120,7 @@ export class Outsider {
 
   /** Repeats the requests that match `only` until they reveal no new id. */
   async explore(only: RegExp): Promise<this> {
-    for (let known = 0; known < this.ids.size + this.secretKeys.size; ) {
+    for (let known = 0; known < this.ids.size + this.secretKeys.size;) {
       known = this.ids.size + this.secretKeys.size;
       for (const route of ROUTES)
         if (only.test(`${route.method} ${route.path}`)) await this.exploreRoute(route);

@@ -27,11 +27,11 @@ test("L-21 a zero weight or a zero amount gives zero", () => {
   expect(amounts(0, 1, 2)).toEqual([0, 0]);
 });
 
-test("L-21 the parts add up to the amount and each is within one unit of its exact share", () => {
+test("L-21 the parts add up to the amount and each is within one unit of its exact share", async () => {
   const weights = fc
     .array(fc.integer({ min: 0, max: 10_000 }), { minLength: 1, maxLength: 40 })
     .filter((it) => it.some((weight) => weight > 0));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeNat(), weights, (amount, shares) => {
       const parts = amounts(amount, ...shares);
       const total = shares.reduce((sum, weight) => sum + BigInt(weight), 0n);
@@ -47,8 +47,8 @@ test("L-21 the parts add up to the amount and each is within one unit of its exa
   );
 });
 
-test("L-21 leftover units go to the largest remainders", () => {
-  fc.assert(
+test("L-21 leftover units go to the largest remainders", async () => {
+  await fc.assert(
     fc.property(
       fc.nat(100_000),
       fc.array(fc.integer({ min: 1, max: 99 }), { minLength: 2, maxLength: 9 }),

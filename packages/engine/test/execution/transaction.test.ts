@@ -149,9 +149,9 @@ test("L-2 64 operations are accepted and 65 are rejected", () => {
   expect(() => signed(ops(OPS_MAX + 1))).toThrow("CODEC_LENGTH");
 });
 
-test("L-2 any bytes that decode are the canonical encoding of the result", () => {
+test("L-2 any bytes that decode are the canonical encoding of the result", async () => {
   const good = signed([transferOf(5), transferOf(700)]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(good.length - 1), fc.nat(255), (at, byte) => {
       const changed = good.slice();
       changed[at] = byte;

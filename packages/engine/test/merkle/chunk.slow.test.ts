@@ -38,8 +38,8 @@ function keysOf(chunks: readonly Chunk[]): readonly string[] {
 }
 
 describe("snapshot chunks", () => {
-  test("T-9 chunks of any size verify individually, cover the tree and rebuild the same root", () => {
-    fc.assert(
+  test("T-9 chunks of any size verify individually, cover the tree and rebuild the same root", async () => {
+    await fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const prng = new Prng(seed);
         const { tree, keys } = drawTree(prng);
@@ -168,8 +168,8 @@ describe("forged chunks", () => {
     expect(code(lone.root, { proof: beside, leaves: [] })).toBe("CHUNK_COLLAPSED");
   });
 
-  test("T-9 a randomly corrupted chunk never verifies", () => {
-    fc.assert(
+  test("T-9 a randomly corrupted chunk never verifies", async () => {
+    await fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const draw = new Prng(seed);
         const picked = draw.pick(chunks);

@@ -49,8 +49,8 @@ const presence = (key: string): Claim => ({ key: keyWithHash(key), value: value(
 const absence = (key: string): Claim => ({ key: keyWithHash(key), value: undefined });
 
 describe("proofs", () => {
-  test("T-7 T-8 proofs of present and absent keys match the model byte for byte and verify", () => {
-    fc.assert(
+  test("T-7 T-8 proofs of present and absent keys match the model byte for byte and verify", async () => {
+    await fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const prng = new Prng(seed);
         const keys: string[] = [];

@@ -61,8 +61,8 @@ describe("the state tree", () => {
     expect(tree.update(new ChangeList())).toEqual(EMPTY_ROOT);
   });
 
-  test("T-3 T-4 after every random block the root matches the model and a rebuilt tree", () => {
-    fc.assert(
+  test("T-3 T-4 after every random block the root matches the model and a rebuilt tree", async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const prng = new Prng(seed);
         const tree = new StateTree(nativeHasher);
@@ -174,8 +174,8 @@ describe("the state tree", () => {
 });
 
 describe("undo", () => {
-  test("T-6 undo restores the previous tree, including after an update of several runs", () => {
-    fc.assert(
+  test("T-6 undo restores the previous tree, including after an update of several runs", async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const prng = new Prng(seed);
         const tree = new StateTree(nativeHasher);

@@ -8,8 +8,8 @@ const key = integer(0, 1_000_000);
 const lookup = fc.record({ space: fc.integer({ min: 1, max: 2 }), key: fc.nat(400) });
 const word = fc.integer({ min: 0, max: 0xffff_ffff });
 
-test("L-12 KeyTable finds exactly the keys that were added, with any secret", () => {
-  fc.assert(
+test("L-12 KeyTable finds exactly the keys that were added, with any secret", async () => {
+  await fc.assert(
     fc.property(fc.array(lookup, { maxLength: 600 }), fc.tuple(word, word), (steps, secret: HashSecret) => {
       const [table, bytes, model] = [new KeyTable(), new KeyBytes(secret), new Map<string, number>()];
       for (const { space, key: number } of steps) {

@@ -82,8 +82,8 @@ function run(steps: readonly Step[], cacheSize: number): readonly string[] {
   return blocks;
 }
 
-test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", () => {
-  fc.assert(
+test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const writes = run(steps, 1_000_000);
       expect(run(steps, 0)).toEqual(writes);
@@ -127,11 +127,11 @@ test("L-5 taking the changes during a transaction throws", () => {
   expect(() => overlay.takeChanges()).toThrow("during a transaction");
 });
 
-test("T-4 a block's writes are in key order for keys of any length and prefix", () => {
+test("T-4 a block's writes are in key order for keys of any length and prefix", async () => {
   const names = keyspace("credentials", 25, binary(0, 9), value, "public");
   // A small alphabet makes shared prefixes likely.
   const key = fc.array(fc.constantFrom(0, 1, 127, 255), { maxLength: 9 }).map((it) => Uint8Array.from(it));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { maxLength: 60 }), (keys) => {
       const overlay = new Overlay(new MemoryStore());
       for (const it of keys) overlay.put(names, it, { n: it.length });

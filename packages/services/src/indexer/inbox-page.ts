@@ -74,9 +74,12 @@ function parseCursor(text: string, group: InboxGroup): Cursor {
   return { queue, due: Number(due), record, entry };
 }
 
+function byCodeUnits(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}
+
 function byPlace(a: Place, b: Place): number {
-  const byRecord = Number(a.record > b.record) - Number(a.record < b.record);
-  return a.due - b.due || a.queue.number - b.queue.number || byRecord;
+  return a.due - b.due || a.queue.number - b.queue.number || byCodeUnits(a.record, b.record);
 }
 
 /** The first place of a queue that is not before the cursor. The queue must not be in an earlier section. */
@@ -142,7 +145,7 @@ export async function readPage(read: InboxRead, query: PageQuery): Promise<Inbox
       const all = budget.spend(() => entriesOf(read, candidate, query));
       const unread = all.filter((it) => keyOf(it) >= firstKey);
 
-      const nextKey = unread.map(keyOf).sort()[INBOX_PAGE_MAX - entries.length];
+      const nextKey = unread.map(keyOf).sort(byCodeUnits)[INBOX_PAGE_MAX - entries.length];
       entries.push(...unread.filter((it) => nextKey === undefined || keyOf(it) < nextKey));
       if (nextKey !== undefined) return endAt(candidate, nextKey);
     }

@@ -88,15 +88,15 @@ function runBoth(blocks: readonly PlannedBlock[], budget: number, restartAt: num
   expect(ran).toEqual(oracle.log);
 }
 
-test("L-10 timers and transactions at equal and adjacent nanoseconds run in the reference order", () => {
-  fc.assert(
+test("L-10 timers and transactions at equal and adjacent nanoseconds run in the reference order", async () => {
+  await fc.assert(
     fc.property(planned, fc.nat(5), (blocks, restartAt) => runBoth(blocks, 1_000, restartAt)),
     { numRuns: 150, seed: 1 },
   );
 });
 
-test("L-11 timers beyond a small block budget run first in the next block, as in the reference", () => {
-  fc.assert(fc.property(planned, fc.integer({ min: 1, max: 3 }), fc.nat(5), runBoth), {
+test("L-11 timers beyond a small block budget run first in the next block, as in the reference", async () => {
+  await fc.assert(fc.property(planned, fc.integer({ min: 1, max: 3 }), fc.nat(5), runBoth), {
     numRuns: 150,
     seed: 2,
   });

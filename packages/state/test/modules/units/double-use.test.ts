@@ -50,9 +50,9 @@ function winnersOf(codes: readonly string[]): number {
 
 const RUNS = { numRuns: 12 };
 
-test("J-1 exactly one of several jobs competing for the same material succeeds, in any order", () => {
+test("J-1 exactly one of several jobs competing for the same material succeeds, in any order", async () => {
   const fixture = new FabricationFixture();
-  fc.assert(
+  await fc.assert(
     fc.property(races, ({ order, gap }) => {
       const lot = fixture.giveLot("Mia", 20);
       const op = fixture.openOp(fixture.stock(), { lot, reserve: 11 });
@@ -70,10 +70,10 @@ test("J-1 exactly one of several jobs competing for the same material succeeds, 
   fixture.expectInvariants();
 });
 
-test("J-1 exactly one of several jobs competing for the last licensed unit succeeds", () => {
+test("J-1 exactly one of several jobs competing for the last licensed unit succeeds", async () => {
   const fixture = new FabricationFixture();
   fixture.plantVersion({ policy: "licensed" });
-  fc.assert(
+  await fc.assert(
     fc.property(races, ({ order, gap }) => {
       const licence = fixture.plantLicence({ quota: 1 });
       const attempts = order.map(() => {
@@ -87,9 +87,9 @@ test("J-1 exactly one of several jobs competing for the last licensed unit succe
   fixture.expectInvariants();
 });
 
-test("J-4 exactly one of several units with the same serial is created", () => {
+test("J-4 exactly one of several units with the same serial is created", async () => {
   const fixture = new FabricationFixture();
-  fc.assert(
+  await fc.assert(
     fc.property(races, ({ order, gap }) => {
       const serial = fixture.serial();
       const jobs = order.map(() => fixture.running(fixture.stock(), { quantity: 1 }));
@@ -102,7 +102,7 @@ test("J-4 exactly one of several units with the same serial is created", () => {
   fixture.expectInvariants();
 });
 
-test("U-2 exactly one of several buyers of the same unit gets it and pays", () => {
+test("U-2 exactly one of several buyers of the same unit gets it and pays", async () => {
   const fixture = new FabricationFixture();
   const buyers = ["Cy", "Max", "Moe", "Otto", "Ben"];
   for (const name of buyers.slice(1)) {
@@ -113,7 +113,7 @@ test("U-2 exactly one of several buyers of the same unit gets it and pays", () =
   const offerTo = (unit: Id<"unit">, name: string) => {
     return { by: "Mia", op: fixture.offerOp(unit, { to: fixture.ledger.id(name), price }) };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(races, ({ order, gap }) => {
       const unit = fixture.liveUnit();
       const rivals = buyers.slice(0, order.length);
