@@ -219,9 +219,9 @@ test("every page and document has the right quantities, from a purchase to the r
   await shows(/made\s*110\spcs\s*Despatched\s*105\spcs\s*Returned by customers\s*30\spcs\s*Left\s*35\spcs/);
   await goTo(page, "/inbox");
   await page.getByRole("link", { name: `${heat} is porous` }).click();
-  const customers = await card(page, "Your customers").innerText();
-  expect(customers).toMatch(/Nord Pumpen.*30 of 97 pieces recovered\s+67\spcs/);
-  expect(customers).toMatch(/max.*0 of 8 pieces recovered/);
+  const customers = () => card(page, "Your customers").innerText();
+  await expect.poll(customers).toMatch(/Nord Pumpen.*30 of 97 pieces recovered\s+67\spcs/);
+  await expect.poll(customers).toMatch(/max.*0 of 8 pieces recovered/);
   await goTo(page, "/lists/lots?status=QUARANTINED");
   for (const row of [`${heat}.*57.kg`, `${turned}.*10.pcs`, `${finished}.*35.pcs`])
     await page.getByRole("row", { name: new RegExp(row) }).waitFor();
