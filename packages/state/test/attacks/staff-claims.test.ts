@@ -1,18 +1,21 @@
 /** A company's clerk and its approver Ben together try to give away its money. */
 
-import { DAY } from "@touchmark/core";
+import { DAY, must } from "@touchmark/core";
 import { BPS, type Named } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
+import { plantRole } from "../../../engine/test/modules/identity/world.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { makerShare } from "../../src/modules/trade/orders/terms.ts";
 import { receivables } from "../../src/records/finance.ts";
+import { orderBonuses, orders, type Terms } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { RfqFixture } from "../modules/rfqs/rfq-fixture.ts";
 import { approverOf, expectCost, invoiced, REFUSED, REQUESTED_MAX } from "../staff/approver.ts";
 import { ARBITER_FEE, BOND, Deal, UNIT_PRICE } from "../staff/order-states.ts";
-import { free } from "../support/money.ts";
+import { amount, free } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
 
 describe("a hold of 1,000 cents", () => {
@@ -102,6 +105,19 @@ describe("an escrow order", () => {
   });
 });
 
+/** Max is the carrier. */
+class CarriedDeal extends Deal {
+  override terms(): Terms {
+    plantRole(this.ledger, "Max", "carrier");
+    return { ...super.terms(), carrier: this.ledger.id("Max") };
+  }
+
+  collect(): this {
+    for (const unit of this.units) this.mustSend("Max", this.acceptOp(unit, { what: "custody" }));
+    return this;
+  }
+}
+
 describe("an agreement about an order", () => {
   const CANCEL = { kind: "cancel" };
 
@@ -126,6 +142,31 @@ describe("an agreement about an order", () => {
     test("I-21 a buyer that gives up its dispute counts the price", () => {
       const deal = new Deal().make().ship().receive().dispute();
       expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.settlement()), 2 * UNIT_PRICE);
+    });
+
+    test("I-21 a buyer counts the price of units that it has not received", () => {
+      const deal = new Deal().make().ship();
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.settlement()), 2 * UNIT_PRICE);
+    });
+
+    test("I-21 a maker counts the bond that it forfeits, because it can no longer dispute", () => {
+      const deal = new Deal().overdue();
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, deal.settlement({ bondBps: BPS })), BOND);
+    });
+
+    test("I-21 a maker that voids units in transit counts its earnings", () => {
+      const deal = new CarriedDeal().make().ship().collect();
+      const op = agreeOp(deal, "Mia", kind, deal.settlement({ voidUnits: deal.units }));
+      expectCost(deal, "Mia", op, earningsOf(deal));
+    });
+
+    test("I-21 a maker that gives up its dispute about refused units counts its earnings", () => {
+      const deal = new Deal().make().ship();
+      for (const unit of deal.units) deal.mustSend("Cy", { kind: "unit.rescind", unit });
+      deal.dispute();
+
+      const op = agreeOp(deal, "Mia", kind, deal.settlement({ voidUnits: deal.units }));
+      expectCost(deal, "Mia", op, earningsOf(deal));
     });
 
     test("I-21 a buyer counts the bond of an overdue order", () => {
@@ -164,9 +205,23 @@ describe("an agreement about an order", () => {
     });
   });
 
-  test("I-21 a buyer proposes the pending outcome at no cost", () => {
-    const deal = new Deal().make().late().ship().receive();
-    expectCost(deal, "Cy", deal.op("order.propose", deal.settlement()), 0);
+  test("I-21 a clerk that confirms a late order counts the price less the penalty", () => {
+    const deal = new Deal({ lateCapBps: 100 }).make().late().ship().receive();
+    const cost = 2 * UNIT_PRICE - 2_000;
+    const confirm = { kind: "order.confirm", order: deal.id };
+    const cy = new Company(deal.ledger, "Cy").hire("Moe", "buyer", cost - 1);
+
+    expect(cy.code("Moe", confirm)).toBe("APPROVAL_NEEDED");
+    expect(cy.allow("Moe", "buyer", [], cost).code("Moe", confirm)).toBe("ok");
+    expect(deal.order(deal.id).status).toBe("DELIVERED");
+  });
+
+  test("I-21 a buyer proposes to cancel at no cost, although the inspector has earned its fee", () => {
+    const it = new OrderFixture();
+    const order = it.ready();
+    expect(it.order(order).inspectionEarned).toBeGreaterThan(1);
+
+    expectCost(it, "Cy", { kind: "order.propose", order, proposal: CANCEL }, 0);
   });
 
   test("A-8 a free proposal to cancel lapses when the buyer takes a unit", () => {
@@ -175,5 +230,45 @@ describe("an agreement about an order", () => {
     deal.handOver();
 
     expect(deal.trySend("Cy", deal.op("order.approve", CANCEL))).toBe("TERMS_CHANGED");
+  });
+});
+
+describe("an order of two units with an early-bid bonus", () => {
+  function awarded() {
+    const it = new RfqFixture();
+    const bidding = { kind: "open", tick: amount(10), softClose: undefined } as const;
+    const published = it.mustSend("Cy", {
+      ...it.publishOp({ bidding, quantity: 2, requiresInspection: false }),
+      bonus: amount(2_400),
+    });
+    const rfq = idIn(published, "rfq.published", "rfq", "rfq");
+    it.mustSend("Mia", it.bidOp(rfq, { price: 5_000 }));
+    it.passDeadline(rfq);
+
+    const [order, { terms }] = must(it.ledger.store.all(orders)[0], "the order");
+    const bonus = must(it.ledger.view.get(orderBonuses, order), "the bonus").amount;
+    return { it, order, terms, bonusOfOne: Math.ceil(bonus / 2) };
+  }
+
+  test("I-21 a buyer that drops a unit counts that unit's bonus, which it still pays", () => {
+    const { it, order, terms, bonusOfOne } = awarded();
+    const proposal = { kind: "amend", terms: { ...terms, quantity: 1 } };
+
+    expectCost(it, "Cy", { kind: "order.propose", order, proposal }, bonusOfOne);
+  });
+
+  test("I-21 a maker that takes a unit back counts that unit's bonus", () => {
+    const { it, order, terms, bonusOfOne } = awarded();
+    it.makeAll(order);
+    it.mustSend("Mia", { kind: "order.ship", order });
+
+    const handover = { unit: must(it.order(order).units[0], "a unit"), what: "custody" };
+    it.mustSend("Cy", { kind: "unit.accept", ...handover });
+    it.mustSend("Cy", { kind: "unit.offer", ...handover, to: terms.maker, until: it.after(DAY) });
+
+    const cost = makerShare({ ...terms, quantity: 1 }) + bonusOfOne;
+    const approve = approverOf(it.ledger, "warehouse");
+    const takeBack = { kind: "unit.accept", ...handover };
+    expect([approve(cost - 1, takeBack), approve(cost, takeBack)]).toEqual([REFUSED, "ok"]);
   });
 });

@@ -6,7 +6,6 @@ import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { free } from "../support/money.ts";
-import type { Deal } from "./order-states.ts";
 
 export const REFUSED = "APPROVER_LIMIT";
 export const REQUESTED_MAX = 1_000_000;
@@ -24,8 +23,13 @@ export function approverOf(ledger: Ledger, role: StaffRole, name = "Mia") {
 const ROLES = { Cy: "buyer", Mia: "production", Max: "finance" } as const;
 
 /** Expects that the operation needs an approver with exactly this limit. */
-export function expectCost(deal: Deal, name: keyof typeof ROLES, op: Named, cost: number): void {
-  const company = new Company(deal.ledger, name).hire("Moe", ROLES[name], 1).hire("Ben", "approver", 1);
+export function expectCost(
+  { ledger }: { readonly ledger: Ledger },
+  name: keyof typeof ROLES,
+  op: Named,
+  cost: number,
+): void {
+  const company = new Company(ledger, name).hire("Moe", ROLES[name], 1).hire("Ben", "approver", 1);
   const approve = (limit: number) => {
     company.allow("Ben", "approver", ["transfer"], limit);
     return company.code("Ben", company.request("Moe", REQUESTED_MAX, op), op);

@@ -12,6 +12,7 @@ import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
+import { Deal } from "./order-states.ts";
 import type { Scene } from "./scenes.ts";
 import { sendAsClerk } from "./signers.ts";
 
@@ -166,6 +167,11 @@ const ORDERS: Scenes = {
       order: world.id("three"),
       digest: digestOf("nothing"),
     });
+  },
+
+  "the buyer disputes an overdue order that would pay it the bond": () => {
+    const deal = new Deal().overdue();
+    return scene(deal, "Cy", { kind: "order.dispute", order: deal.id, digest: digestOf("nothing") });
   },
 
   "the maker takes back a unit that the buyer would pay for": () => {

@@ -25,6 +25,9 @@ const ACCEPTED: Readonly<Record<string, (leak: Leak) => boolean>> = {
     it.scene === "the maker disputes an order whose units the buyer has not collected" &&
     it.asset === "money",
 
+  "a buyer disputes an overdue order, and no arbiter rules": (it) =>
+    it.scene === "the buyer disputes an overdue order that would pay it the bond" && it.asset === "money",
+
   "an approver lets the buyer cancel an order whose maker could forfeit its bond": (it) =>
     it.scene === "advance-repaid.story" && it.operations === "order.approve" && it.signer.hasApprover,
 };

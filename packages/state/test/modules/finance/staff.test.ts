@@ -91,3 +91,18 @@ test.each([
 
   expectCost(deal, "Max", deal.consentOp(proposal), cost);
 });
+
+test.each([
+  ["a cancellation", () => ({ kind: "cancel" })],
+  ["a settlement without pay", (deal: Deal) => deal.settlement({ voidUnits: deal.units })],
+])("I-21 a maker that proposes %s counts the invoice for its advance", (_, proposalOf) => {
+  const deal = new FinancedDeal().borrow().make();
+
+  expectCost(deal, "Mia", deal.op("order.propose", proposalOf(deal)), REPAYMENT);
+});
+
+test("I-21 a maker proposes a settlement that repays its advance at no cost", () => {
+  const deal = new FinancedDeal().borrow().make();
+
+  expectCost(deal, "Mia", deal.op("order.propose", deal.settlement()), 0);
+});

@@ -59,6 +59,25 @@ describe("suspect seals", () => {
     fixture.expectInvariants();
   });
 
+  test.each([
+    ["a replacement", "lid", "Cert"],
+    ["a first seal", "base", "Ivo"],
+  ])("SE-6 a ruling does not activate %s that was never active", (_, slot, activator) => {
+    const fixture = new SealFixture();
+    const { seal: old, unit } = fixture.sealedOrder();
+    const chip = new TestChip("two");
+    const seal = fixture.provision(chip);
+    fixture.mustSend("Mia", { kind: "seal.retire", seal: old }, fixture.bindOp(chip, seal, unit, slot));
+
+    fixture.mustSend("Mia", reportCloneOp(fixture, seal, chip));
+    fixture.mustSend("Arb", clearOp(seal, true));
+    expect(fixture.seal(seal)).toMatchObject({ status: "BOUND", notice: undefined });
+    expect(fixture.unit(unit).unsealedSlots).toEqual(["lid"]);
+
+    expect(fixture.prove(chip, seal, { by: activator, purpose: { kind: "activate" } })).toBe("ok");
+    fixture.expectInvariants();
+  });
+
   test("SE-6 an owner that falsely reports its own seal forfeits the bond to the fund", () => {
     const fixture = new SealFixture();
     const { seal } = fixture.shippedSealedOrder();

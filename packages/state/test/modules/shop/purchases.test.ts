@@ -5,6 +5,7 @@ import { registry } from "../../../src/ledger/ledger.ts";
 import { ordersLeft, rateCards } from "../../../src/modules/shop/records.ts";
 import { advances } from "../../../src/records/finance.ts";
 import { orderOutcomes, orders, TAX_BPS_MAX } from "../../../src/records/orders.ts";
+import { expectCost } from "../../staff/approver.ts";
 import { amount } from "../../support/money.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { ADDRESS, type BuyChange, days, NO_RULING, PurchaseFixture } from "./purchase-fixture.ts";
@@ -209,6 +210,16 @@ describe("shipping and tax", () => {
     cancel(it);
     expect([...it.free("Cy"), ...it.held("Cy")]).toEqual([CY_START + bond, 0]);
     it.expectInvariants();
+  });
+
+  test("I-21 a buyer's staff that drop one of two units count half of the shipping, with its tax", () => {
+    const it = new PurchaseFixture();
+    const order = it.bought();
+    plantAccount(it.ledger, it.ledger.id("Cy"), { status: "VERIFIED" });
+    const proposal = { kind: "amend", terms: { ...it.terms(order), quantity: 1 } };
+
+    // 25.00 and 22.50 cost 29.75 and 26.78 with tax.
+    expectCost(it, "Cy", { kind: "order.propose", order, proposal }, 297);
   });
 
   test("A-15 an amendment keeps the shipping price and recomputes the tax", () => {

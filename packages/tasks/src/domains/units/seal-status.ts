@@ -100,7 +100,7 @@ export const ruleOnSeal = task({
         await requireOwnRole(client, "arbiter");
         await requireSeal(client, seal, "SUSPECT");
         const effect = isGenuine
-          ? "The seal becomes active, and a reporter loses its bond."
+          ? "The seal becomes active if it was activated before, and a reporter loses its bond."
           : "The seal is retired, its unit is marked permanently, and a reporter's bond is returned.";
         const title = `Rule that seal ${shortId("seal", seal)} is ${finding}`;
         await client.confirm({ title, lines: [], notes: [effect] });

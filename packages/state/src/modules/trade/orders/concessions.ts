@@ -1,6 +1,6 @@
-/** I-21: what the buyer or the maker gives up by agreeing to a proposal. It counts against the limits of staff. */
+/** I-21: what the buyer or the maker gives up by a proposal or a return. It counts against the limits of staff. */
 
-import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
+import { type Amount, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import type { Context } from "@touchmark/engine";
 import {
   type Amendment,
@@ -11,8 +11,9 @@ import {
   type Terms,
 } from "../../../records/orders.ts";
 import type { Side } from "../../../shared/reputation/records.ts";
+import { advanceShortfall } from "./financing.ts";
 import { hasDefaulted } from "./lifecycle.ts";
-import { makerEarnings, outcomeWithoutRuling, PAY_IN_FULL, pendingOutcome, settlementOf } from "./outcome.ts";
+import { outcomeWithoutRuling, PAY_IN_FULL, pendingOutcome, settlementOf } from "./outcome.ts";
 import { escrowTotal, orderTotal, shareOfDelivery } from "./terms.ts";
 
 /** One side's money under an outcome. The two amounts never offset each other, because one can be a mere invoice. */
@@ -33,7 +34,8 @@ export function countConcession(
   const count = (amount: number) => ctx.countOutflow(ctx.acting, terms.currency, amount);
 
   if (proposal.kind === "amend") {
-    count(side === "buyer" ? surcharge(terms, proposal.terms) : discount(terms, proposal.terms));
+    const bonus = ctx.get(orderBonuses, id)?.amount;
+    count(side === "buyer" ? surcharge(terms, proposal.terms, bonus) : discount(terms, proposal.terms));
     return;
   }
 
@@ -41,21 +43,41 @@ export function countConcession(
   const agreed = proposal.kind === "settle" ? proposal.ruling : { ...PAY_IN_FULL, voidUnits: order.units };
   const positionUnder = (ruling: Ruling) => positionOf(ctx, id, order, side, ruling);
   const { receives, pays } = positionUnder(agreed);
-  const alternatives = alternativesOf(order).map((it) => positionUnder(withBetterUnits(it, agreed, side)));
+  const alternatives = alternativesOf(order).map((it) => positionUnder(withAgreedUnits(it, agreed)));
 
   count(Math.max(...alternatives.map((it) => it.receives)) - receives);
 
   // An approval makes its payments at once, and each of them counts by itself.
-  if (step === "propose") count(pays - Math.min(...alternatives.map((it) => it.pays)));
+  if (step === "approve") return;
+
+  // A cancellation costs the buyer only what the inspector has already earned.
+  if (side === "buyer" && proposal.kind === "cancel") return;
+
+  // The other side can approve at once, which ends the right to dispute even the pending outcome.
+  count(pays);
+}
+
+/** The buyer no longer pays for a unit that the maker takes back, so the maker gives up that money. */
+export function countReturn(ctx: Context, id: Id<"ordr">, before: Order, after: Order): void {
+  // A ruling has already decided what the maker earns.
+  if (before.ruling !== undefined) return;
+
+  const receives = (order: Order) => positionOf(ctx, id, order, "maker", pendingOutcome(order)).receives;
+  ctx.countOutflow(before.terms.maker, before.terms.currency, receives(before) - receives(after));
 }
 
 function positionOf(ctx: Context, id: Id<"ordr">, order: Order, side: Side, ruling: Ruling): Position {
-  const { payable, total, forfeited, arbiterFee } = settlementOf(order, ruling, ctx.now);
+  const { payable, division, total, forfeited, arbiterFee } = settlementOf(order, ruling, ctx.now);
   const offered = ctx.get(orderBonuses, id)?.amount;
   const bonus = offered ? shareOfDelivery(offered, order.terms, payable.length, ruling.buyerBps) : 0;
 
   if (side === "buyer") return { receives: forfeited, pays: total + bonus + arbiterFee.buyer };
-  return { receives: makerEarnings(order, ruling, ctx.now) + bonus, pays: forfeited + arbiterFee.maker };
+
+  const { earned, charges } = division;
+  return {
+    receives: earned + (charges?.shipping ?? 0) + bonus,
+    pays: forfeited + arbiterFee.maker + advanceShortfall(ctx, order, earned),
+  };
 }
 
 /** The outcomes that a side can expect if it agrees to nothing. */
@@ -64,32 +86,38 @@ function alternativesOf(order: Order): readonly Ruling[] {
 
   // The bond is not due while the maker can still ship.
   const pending = hasDefaulted(order) ? pendingOutcome(order) : { ...pendingOutcome(order), bondBps: 0 };
-  if (order.dispute === undefined) return [pending];
+  const alternatives = [pending];
 
-  // The arbiter could still void every unit.
-  return [pending, outcomeWithoutRuling(order), { ...pending, voidUnits: order.units }];
+  // A shipped unit can still arrive, and an arbiter can make the buyer pay for one that it refused.
+  if (order.shippedAt !== undefined) alternatives.push(PAY_IN_FULL);
+  if (order.dispute !== undefined) alternatives.push(outcomeWithoutRuling(order));
+
+  return alternatives;
 }
 
-/**
- * Units do not offset each other. A maker could otherwise give away an undelivered unit at no cost, and a buyer could
- * pay for a void unit in place of a sound one.
- */
-function withBetterUnits(alternative: Ruling, agreed: Ruling, side: Side): Ruling {
-  if (side === "buyer") return { ...alternative, voidUnits: [...alternative.voidUnits, ...agreed.voidUnits] };
-
+/** Units do not offset each other. A maker could otherwise give away an undelivered unit at no cost. */
+function withAgreedUnits(alternative: Ruling, agreed: Ruling): Ruling {
   const agreedVoid = new Set(agreed.voidUnits.map(bytesToKey));
   return { ...alternative, voidUnits: alternative.voidUnits.filter((it) => agreedVoid.has(bytesToKey(it))) };
 }
 
 /** How much more the buyer pays for the remaining units and their inspection. */
-function surcharge(before: Terms, change: Amendment): number {
-  const remaining = { ...before, quantity: change.quantity };
-  const priceRise = orderTotal({ ...remaining, unitPrice: change.unitPrice }) - orderTotal(remaining);
+function surcharge(before: Terms, change: Amendment, bonus: Amount | undefined): number {
+  const { quantity, unitPrice } = change;
+
+  // The whole bonus and the whole shipping price now fall on the remaining units.
+  const formerShare = (amount: Amount) =>
+    shareOfDelivery(amount, before, Math.min(quantity, before.quantity), 0);
+  const bonusRise = bonus === undefined ? 0 : bonus - formerShare(bonus);
+  const charges = before.charges && { ...before.charges, shipping: formerShare(before.charges.shipping) };
+
+  const priceRise =
+    orderTotal({ ...before, quantity, unitPrice }) - orderTotal({ ...before, quantity, charges });
   const feeRise = change.inspectionFee - before.inspectionFee;
 
   // A larger escrow counts when it is debited.
   const escrowRise = escrowTotal({ ...before, ...change }) - escrowTotal(before);
-  return Math.max(0, priceRise) + Math.max(0, feeRise) - Math.max(0, escrowRise);
+  return bonusRise + Math.max(0, priceRise) + Math.max(0, feeRise) - Math.max(0, escrowRise);
 }
 
 function discount(before: Terms, { unitPrice, quantity }: Amendment): number {

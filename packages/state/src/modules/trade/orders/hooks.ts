@@ -16,10 +16,11 @@ import {
 } from "@touchmark/engine";
 import { jobs } from "../../../records/fabrication.ts";
 import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from "../../../records/orders.ts";
+import { countReturn } from "./concessions.ts";
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
-import { makerEarnings, pendingOutcome, settlementOf } from "./outcome.ts";
+import { pendingOutcome, settlementOf } from "./outcome.ts";
 import { raisePartQuota } from "./part-licences.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
@@ -143,15 +144,6 @@ function requireAdvanceCovered(ctx: Context, before: Order, after: Order): void 
   check(left >= earned(before) || !needsConsent(ctx, after, left), "CONSENT_MISSING");
 }
 
-/** I-21: the buyer no longer pays for a unit that the maker takes back, so the maker gives up those earnings. */
-function countReturn(ctx: Context, before: Order, after: Order): void {
-  // A ruling has already decided what the maker earns.
-  if (before.ruling !== undefined) return;
-
-  const earnings = (order: Order) => makerEarnings(order, pendingOutcome(order), ctx.now);
-  ctx.countOutflow(before.terms.maker, before.terms.currency, earnings(before) - earnings(after));
-}
-
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
 export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, by: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
@@ -168,7 +160,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
     dropDelivery(ctx, id, unit);
 
     const after = ctx.require(orders, id);
-    countReturn(ctx, before, after);
+    countReturn(ctx, id, before, after);
     if (status === "DELIVERED" || status === "OVERDUE") requireAdvanceCovered(ctx, before, after);
   }
   dropProposalToEnd(ctx, id);

@@ -77,12 +77,6 @@ export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settleme
   };
 }
 
-/** What the maker receives for its work and for shipping under an outcome. */
-export function makerEarnings(order: Order, ruling: Ruling, now: Nanos): number {
-  const { earned, charges } = settlementOf(order, ruling, now).division;
-  return earned + (charges?.shipping ?? 0);
-}
-
 /** a confirmation settles at once only then, because the maker must have time to dispute any loss. */
 export function paysMakerInFull({ division, ruling }: Settlement): boolean {
   return division.penalty === 0 && ruling.voidUnits.length === 0;
