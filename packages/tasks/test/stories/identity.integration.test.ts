@@ -176,7 +176,7 @@ taskStories("identity", {
     expect(await changes()).toEqual({ cy: -12_000, mia: 12_000 });
   },
 
-  async "an approver sees who is paid under a change to an order, although it costs nothing now"(story) {
+  async "an approver sees who is paid under a proposal to settle an order"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
     await story.run('order create "Wheel hub" --maker mia --price 100.00 --as cy');
     await story.run('order accept "Wheel hub" --as mia');
