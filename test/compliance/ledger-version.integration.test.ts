@@ -7,7 +7,7 @@ import { LEDGER_VERSION } from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
 import { proposeVersion, showProposal, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, submitterOf, TRUSTED } from "../support/provable-node.ts";
 
@@ -32,6 +32,15 @@ test("N-374 a submission that every node rejects as unknown ends at once, with t
     message: expect.stringContaining("Unknown operation number"),
   });
   expect(attempts).toBe(1);
+});
+
+test("L-1005 a chain of version 1 gets no proposal with a digest, which it could not decode", async () => {
+  const client = (await start()).as("Ada");
+  vi.spyOn(client, "ledgerVersions").mockResolvedValue({ ...(await client.ledgerVersions()), active: 1 });
+
+  const proposal = proposeVersion(client, { version: 2, digest: ZERO_DIGEST, allowUnsupported: true });
+
+  await expect(proposal).rejects.toThrow("cannot name a digest");
 });
 
 test("N-373 N-375 a proposal names the validators that lack the version, and the vote schedules it", async () => {

@@ -10,7 +10,7 @@ export async function relay(main: Actors, channel: Actors, id: Id<"chan">): Prom
   const { signal } = channel;
   const relayer = Relayer.connect({ main: await main.as("mia"), channel: await channel.as("mia") }, id);
   while (!signal.aborted) {
-    await relayer.round();
-    await systemTimer.sleep(ROUND_INTERVAL_MS, signal);
+    const { executed } = await relayer.round();
+    if (executed.length === 0) await systemTimer.sleep(ROUND_INTERVAL_MS, signal);
   }
 }

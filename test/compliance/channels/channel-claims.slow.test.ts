@@ -1,14 +1,25 @@
-/** A buyer keeps the certificates of a channel's last blocks to itself, so that the seller cannot claim its money. */
+/** Members keep the certificates of a channel's last blocks to themselves, or sign with a replaced validator set. */
 import { Api, op } from "@touchmark/client";
 import { defaultParams } from "@touchmark/consensus";
-import { Amount, DAY } from "@touchmark/core";
-import { proveEntry } from "@touchmark/state";
+import { Amount, DAY, must } from "@touchmark/core";
+import { balances, channelLink, channelPools, proveEntry, SINGLETON_KEY } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { claimChannelPool, linkClients } from "@touchmark/tasks/channels";
+import { claimChannelPool, depositToChannel, linkClients } from "@touchmark/tasks/channels";
 import { type RelayChain, Relayer, type RelaySource } from "@touchmark/tasks/internal/channels";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { anchorBlockOp, anchorChangesOp, claimOp } from "../../support/channels/cross-chain-ops.ts";
-import { START_BALANCE, startMainChain, TestChannel } from "../../support/channels/linked-chains.ts";
+import {
+  anchorBlockOp,
+  anchorChangesOp,
+  claimOp,
+  receiveOp,
+} from "../../support/channels/cross-chain-ops.ts";
+import { entryOf, ForgedState } from "../../support/channels/forged-state.ts";
+import {
+  FOUR_MEMBERS,
+  START_BALANCE,
+  startMainChain,
+  TestChannel,
+} from "../../support/channels/linked-chains.ts";
 import { codeOf, type MemoryChain, NATIVE_CRYPTO, signerNamed } from "../../support/memory-chain.ts";
 
 const BUYER = "acme";
@@ -88,7 +99,7 @@ function sellersClient(chain: MemoryChain, node: RelaySource): TaskClient {
     key: signerNamed(SELLER),
     confirm: () => Promise.resolve(true),
     review: ({ ops }) => {
-      chain.run(SELLER, ...ops);
+      chain.send(SELLER, ...ops);
       return Promise.reject(SENT);
     },
   });
@@ -156,4 +167,146 @@ test("H-17 a claim from before the blocks that a member can lack is refused", ()
   closeByTimeout(supply);
 
   expect(codeOf(supply.main.send(BUYER, old))).toBe("ANCHOR_NOT_NEW");
+});
+
+/** What each organisation has gained on the main chain, after the arbiter has stayed silent. */
+function gainsAfterPayout({ main }: TestChannel, names: readonly string[]): readonly number[] {
+  main.clock.advance(29n * DAY);
+  main.block();
+  return names.map((it) => main.balance(it) - START_BALANCE);
+}
+
+describe("two of four members that withhold their last votes, in which one pays the other", () => {
+  const MOVED = 900_000;
+
+  /** Bolt tries to deliver its withdrawal with each block. The others lack the last WINDOW certificates. */
+  function attack(blocksAfterWithdrawal: number) {
+    const supply = TestChannel.open(startMainChain(), { members: FOUR_MEMBERS });
+    const { main, chain, id } = supply;
+    supply.deliverDeposit(supply.deposit("cast", 50_000));
+    supply.deliverDeposit(supply.deposit("dyna", 50_000));
+    supply.deliverDeposit(supply.deposit("acme", MOVED));
+    supply.anchor();
+
+    const claims = new Map([[chain.height, claimOp(chain, id)]]);
+    const payment = op("pay.transfer", { to: chain.id("bolt"), currency: "EUR", amount: Amount.of(MOVED) });
+    for (let count = 0; count < WINDOW; count++) claims.set(chain.block().height, claimOp(chain, id));
+    chain.run("acme", payment);
+    claims.set(chain.height, claimOp(chain, id));
+
+    const key = supply.withdraw("bolt", MOVED);
+    for (let count = 0; count <= blocksAfterWithdrawal; count++) {
+      if (count > 0) chain.block();
+      claims.set(chain.height, claimOp(chain, id));
+      main.send("bolt", receiveOp(chain, key));
+    }
+
+    const isReleased = supply.pool() < MOVED;
+    closeByTimeout(supply);
+    main.run("cast", must(claims.get(chain.height - WINDOW), "the last final state"));
+    return { isReleased, gains: gainsAfterPayout(supply, FOUR_MEMBERS) };
+  }
+
+  test.each([0, 1, 2])("H-19 take nothing if they stop %i blocks after the withdrawal", (blocks) => {
+    expect(attack(blocks)).toEqual({ isReleased: false, gains: [0, 0, 0, 0] });
+  });
+
+  test("H-19 are paid through the claim if only the payment is final for the others", () => {
+    expect(attack(WINDOW - 1)).toEqual({ isReleased: false, gains: [-MOVED, MOVED, 0, 0] });
+  });
+
+  test("H-19 get the withdrawal once it is final for the others", () => {
+    expect(attack(WINDOW)).toEqual({ isReleased: true, gains: [-MOVED, MOVED, 0, 0] });
+  });
+});
+
+test("H-17 H-19 a withdrawal in the last block before a halt is paid through the claim", () => {
+  const supply = paidChannel();
+  const { main, chain, id } = supply;
+  main.run(SELLER, receiveOp(chain, supply.withdraw(SELLER, PAID)));
+  expect(main.balance(SELLER)).toBe(START_BALANCE);
+
+  closeByTimeout(supply);
+  main.run(SELLER, claimOp(chain, id));
+
+  expect(sellersPayout(supply)).toBe(PAID);
+});
+
+describe("founders that admit a member, and keep their former quorum's keys", () => {
+  const DEPOSIT = 500_000;
+
+  /** The main chain has anchored the change, and `blocks` blocks of the new set. */
+  function admit(blocks: number) {
+    const supply = TestChannel.open(startMainChain(), { members: [BUYER, SELLER] });
+    const { main, chain, id } = supply;
+    const founders = chain.validators;
+    supply.deliverDeposit(supply.deposit(BUYER, 1));
+    supply.anchor();
+    supply.addMember("dyna");
+    main.run(BUYER, anchorChangesOp(chain.changes, id));
+
+    const { height, epoch } = must(chain.changes.at(-1), "the change").finality;
+    while (chain.height < height + blocks) chain.block();
+    if (blocks > 0) main.run(BUYER, anchorBlockOp(chain, id));
+
+    const owner = { account: chain.id(BUYER), currency: "EUR" };
+    const entries = [
+      entryOf(channelLink, SINGLETON_KEY, chain.require(channelLink, SINGLETON_KEY)),
+      entryOf(balances, owner, { free: Amount.of(1e15), held: Amount.of(0), frozen: undefined }),
+    ];
+    return { supply, forged: claimOp(new ForgedState(chain, entries, { height, epoch, by: founders }), id) };
+  }
+
+  test.each([0, WINDOW])("H-20 get no deposit while %i later blocks are anchored", (blocks) => {
+    const { supply, forged } = admit(blocks);
+
+    const codes = ["dyna", SELLER].map((it) => codeOf(supply.main.send(it, supply.depositOp(DEPOSIT))));
+
+    expect(codes).toEqual(["CHANNEL_BLOCKS_NEEDED", "CHANNEL_BLOCKS_NEEDED"]);
+
+    // The deposits would have been at risk.
+    closeByTimeout(supply);
+    expect(codeOf(supply.main.send(BUYER, forged))).toBe("ok");
+  });
+
+  test("H-20 do not block a member whose deposit task anchors the later blocks itself", async () => {
+    const { supply } = admit(1);
+    const { main, chain, id } = supply;
+    const input = { channel: id, currency: "EUR", amount: Amount.of(DEPOSIT) };
+    vi.useFakeTimers({ toFake: ["Date"], now: main.clock.nowMs });
+
+    // Each run ends with its first transaction: a block, the anchor, or the deposit.
+    for (let run = 0; run < WINDOW + 2; run++) {
+      const client = linkClients({ main: sellersClient(main, main), channel: sellersClient(chain, chain) });
+      await expect(depositToChannel(client, input)).rejects.toBe(SENT);
+    }
+
+    expect(main.balance(SELLER)).toBe(START_BALANCE - DEPOSIT);
+  });
+
+  test("H-20 cannot forge a claim once deposits are accepted", () => {
+    const { supply, forged } = admit(WINDOW + 1);
+    supply.deposit("dyna", DEPOSIT);
+    closeByTimeout(supply);
+
+    expect(codeOf(supply.main.send(BUYER, forged))).toBe("ANCHOR_NOT_NEW");
+    expect(gainsAfterPayout(supply, ["dyna"])).toEqual([0]);
+  });
+});
+
+test("H-17 a member counts as having claimed only until another claim changes the amounts", () => {
+  const supply = paidChannel();
+  const { main, chain, id } = supply;
+  closeByTimeout(supply);
+  const claimAs = (name: string) => {
+    main.run(name, claimOp(chain, id));
+    return main.require(channelPools, { channel: id, currency: "EUR" }).claim?.by;
+  };
+
+  claimAs(SELLER);
+  chain.block();
+  expect(claimAs(BUYER)).toEqual([main.id(SELLER), main.id(BUYER)]);
+
+  chain.run(BUYER, op("pay.transfer", { to: chain.id(SELLER), currency: "EUR", amount: Amount.of(1) }));
+  expect(claimAs(BUYER)).toEqual([main.id(BUYER)]);
 });

@@ -2,6 +2,7 @@ import { op } from "@touchmark/client";
 import { Amount, addNanos, DAY, HOUR, Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   CHANNEL_ACCOUNTS_MAX,
+  CLAIM_LAG_MAX,
   channelOutboxes,
   PENDING_TRANSFERS_MAX,
   sentTransfers,
@@ -10,6 +11,7 @@ import {
 import { describe, expect, test } from "vitest";
 import {
   acknowledgeOp,
+  anchorBlockOp,
   anchorChangesOp,
   claimOp,
   receiveOp,
@@ -35,6 +37,7 @@ describe.each(["deposit", "withdraw"] as const)("a transfer sent by channel.%s",
     const { main, supply, chain } = setUp();
     const [source, destination] = kind === "deposit" ? [main, chain] : [chain, main];
     const key = supply[kind]("acme", 100);
+    if (kind === "withdraw") supply.proveWithdrawal(key);
     return { source, destination, key, delivery: receiveOp(source, key) };
   }
 
@@ -123,9 +126,11 @@ test("H-7 H-8 a quorum of a channel's validators can take its pool for a member,
   other.deposit("acme", 900);
   const steal = (seq: number, name: string, amount: number, from = channel) => {
     const key = { channel: from, seq };
-    return codeOf(
-      main.send("bolt", receiveOp(new ForgedState(chain, [pendingEntry(main, key, name, amount)]), key)),
+    const entries = [pendingEntry(main, key, name, amount)];
+    const proofs = [1, 1 + CLAIM_LAG_MAX].map((height) =>
+      receiveOp(new ForgedState(chain, entries, { height }), key),
     );
+    return codeOf(main.send("bolt", ...proofs));
   };
   expect(steal(1, "bolt", 501)).toBe("POOL_EXCEEDED");
   expect(steal(1, "bolt", Amount.max)).toBe("POOL_EXCEEDED");
@@ -164,7 +169,9 @@ test("H-9 a member that fills its pending transfers blocks only itself", () => {
 
 test("H-11 H-13 a withdrawal proven before the closure is not paid on top of the payout", () => {
   const { main, supply, chain, channel } = setUp();
-  const delivery = receiveOp(chain, supply.withdraw("acme", 200));
+  const key = supply.withdraw("acme", 200);
+  supply.proveWithdrawal(key);
+  const delivery = receiveOp(chain, key);
   for (const name of supply.founders) main.run(name, op("channel.close", { channel, approves: true }));
   expect(codeOf(main.send("acme", delivery))).toBe("WRONG_STATUS");
   expect(supply.pool()).toBe(500);
@@ -213,7 +220,9 @@ test("H-17 a claim counts each unfinished transfer and each later transfer once"
   supply.deposit("acme", 7);
   chain.run("acme", receiveOp(main, supply.deposit("acme", 40)));
   supply.withdraw("bolt", 3);
-  main.run("acme", receiveOp(chain, supply.withdraw("bolt", 50)));
+  const applied = supply.withdraw("bolt", 50);
+  supply.proveWithdrawal(applied);
+  main.run("acme", receiveOp(chain, applied));
   const claim = claimOp(chain, channel);
   supply.deliverDeposit(supply.deposit("acme", 1_000));
   supply.deliverWithdrawal(supply.withdraw("bolt", 20));
@@ -252,6 +261,11 @@ test("H-3 H-11 H-13 the timers close and pay out a channel with the most account
     const group = names.slice(22 * epoch, 22 * (epoch + 1));
     const next = signingSet(group.map((it) => signerNamed(`${it}/supply`).publicKey));
     main.run("flux", anchorChangesOp([forgedChange(chain, { by, next, epoch })], channel));
+    const height = chain.height + (epoch + 2) * CLAIM_LAG_MAX;
+    main.run(
+      "flux",
+      anchorBlockOp(new ForgedState(chain, [], { by: next, epoch: epoch + 1, height }), channel),
+    );
     main.run("flux", ...group.map((it) => op("pay.transfer", { to: main.id(it), ...euros(10) })));
     for (const name of group) main.send(name, supply.joinOp(name), ...deposits);
     by = next;

@@ -2,6 +2,7 @@ import { ClientError, op } from "@touchmark/client";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Amount, addNanos, DAY, equalBytes, HOUR, MINUTE, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import {
+  CLAIM_LAG_MAX,
   channelAnchors,
   channelLink,
   channelOutboxes,
@@ -21,9 +22,9 @@ import {
   type RelaySource,
 } from "@touchmark/tasks/internal/channels";
 import { expect, test } from "vitest";
-import { anchorBlockOp, claimOp } from "../../support/channels/cross-chain-ops.ts";
+import { anchorBlockOp, anchorChangesOp, claimOp } from "../../support/channels/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../../support/channels/linked-chains.ts";
-import { MemoryChain, NATIVE_CRYPTO } from "../../support/memory-chain.ts";
+import { codeOf, MemoryChain, NATIVE_CRYPTO } from "../../support/memory-chain.ts";
 
 /** A node of a chain in memory. A test replaces parts of `source` to make it fail or lie. */
 class TestNode implements RelayChain {
@@ -75,7 +76,11 @@ function setUp() {
       done.push(...steps);
     return done;
   };
-  const refusals = () => [...nodes.main.sent, ...nodes.channel.sent].filter((it) => !it.endsWith(" ok"));
+  // The relayer repeats an anchor in the channel to cause a block.
+  const refusals = () =>
+    [...nodes.main.sent, ...nodes.channel.sent.filter((it) => it !== "channel.anchor ANCHOR_NOT_NEW")].filter(
+      (it) => !it.endsWith(" ok"),
+    );
   return { main, supply, chain, id, nodes, relayer, newRelayer, wait, plan, drain, refusals };
 }
 
@@ -105,7 +110,9 @@ test("relayers that race or restart apply each transfer once, and then send noth
   supply.deposit("acme", 500);
   supply.withdraw("bolt", 30);
   const racing = () => Promise.all([newRelayer().round(), newRelayer().round()]);
-  const rounds = [...(await racing()), ...(await racing())];
+  const rounds: RelayRound[] = [];
+  // A withdrawal needs a first proof, blocks, a delivery and an acknowledgement.
+  for (let count = 0; count < CLAIM_LAG_MAX + 3; count++) rounds.push(...(await racing()));
   expect(rounds.flatMap((it) => it.problems)).toEqual([]);
   expect(rounds.some((it) => it.superseded > 0)).toBe(true);
   expect([chain.balance("acme"), main.balance("bolt"), supply.pool()]).toEqual([
@@ -213,6 +220,7 @@ test("a transfer to a frozen account is not sent, blocks no other, and arrives a
     "withdrawal 1 cannot be delivered: the recipient's EUR is frozen on the main chain",
   ]);
   expect(problems.filter(isFailure)).toEqual([]);
+  await drain();
   expect([main.balance("acme"), supply.pool()]).toEqual([START_BALANCE, 100]);
   main.run("bank", op("pay.unfreeze", frozen));
   wait(MINUTE);
@@ -274,14 +282,56 @@ test("a node that stops the anchors with the channel's record from before it ope
   expect(problems).toEqual([{ chain: "main", message: expect.stringContaining("expected at least") }]);
 });
 
-test("the withdrawals of a halted channel are delivered, and nothing is sent to it", async () => {
-  const { main, supply, nodes, drain } = setUp();
+test("H-19 a halted channel gets no transaction, and only its withdrawals with enough later blocks are delivered", async () => {
+  const { main, supply, nodes, drain, newRelayer } = setUp();
   supply.deliverDeposit(supply.deposit("acme", 500));
-  supply.withdraw("acme", 200, { within: DAY });
+  supply.proveWithdrawal(supply.withdraw("acme", 200, { within: DAY }));
+  supply.withdraw("acme", 30, { within: DAY });
   main.clock.advance(HOUR);
   supply.deposit("bolt", 70);
   await drain();
   expect([main.balance("acme"), nodes.channel.sent]).toEqual([START_BALANCE - 300, []]);
+
+  const { problems } = await newRelayer().round();
+  expect(problems.at(-1)?.message).toMatch(/^withdrawal 2 .*: the channel must reach block \d+ first$/);
+});
+
+test("H-19 a relayer causes the blocks that a withdrawal needs in an idle channel, and then stops", async () => {
+  const { main, supply, drain, refusals } = setUp();
+  supply.deliverDeposit(supply.deposit("acme", 500));
+  await drain();
+
+  supply.withdraw("acme", 200);
+
+  const blocks = Array.from({ length: CLAIM_LAG_MAX }, () => "block channel");
+  expect(await drain()).toEqual(["prove main", ...blocks, "receive main", "acknowledge channel"]);
+  expect([main.balance("acme"), refusals()]).toEqual([START_BALANCE - 300, []]);
+});
+
+test("H-19 a withdrawal's first proof still counts after a validator set change and a restart", async () => {
+  const { main, supply, chain, drain, newRelayer } = setUp();
+  supply.deliverDeposit(supply.deposit("acme", 500));
+  supply.withdraw("acme", 200);
+  expect(stepsOf(await newRelayer().round())).toContain("prove main");
+
+  chain.rotateValidator("bolt", "bolt/second");
+  chain.block();
+  main.block();
+
+  expect(await drain()).not.toContain("prove main");
+  expect(main.balance("acme")).toBe(START_BALANCE - 300);
+});
+
+test("H-20 a relayer reopens deposits after a validator set change, without waiting for the next anchor", async () => {
+  const { main, supply, chain, id, drain } = setUp();
+  supply.addMember("cast");
+  chain.block();
+  main.run("acme", anchorChangesOp(chain.changes, id), anchorBlockOp(chain, id));
+  expect(codeOf(main.send("cast", supply.depositOp(5)))).toBe("CHANNEL_BLOCKS_NEEDED");
+
+  await drain();
+
+  expect(codeOf(main.send("cast", supply.depositOp(5)))).toBe("ok");
 });
 
 test("a relayer reports an anchored block that its own node did not make, and confirms the closure", async () => {

@@ -1,4 +1,4 @@
-import { Api, GenesisDraft, genesisParameter } from "@touchmark/client";
+import { Api, GenesisDraft, type GenesisPlan, genesisParameter } from "@touchmark/client";
 import { encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import {
@@ -24,6 +24,7 @@ import {
   type GenesisParticipant,
   genesisSchema,
   isEvent,
+  LEDGER_VERSION,
   participants,
   proposals,
   type Role,
@@ -256,6 +257,7 @@ test("N-464 the channel opens when every founder has joined, and a repeated join
   expect(summaries).toHaveLength(2);
   const shown = summaries.at(-1)?.notes?.join("\n");
   for (const text of ["Founder acme (acct1", "fundBps=0, windowMin=1d"]) expect(shown).toContain(text);
+  expect(shown).toContain(`Ledger version at genesis: ${LEDGER_VERSION}`);
   expect(shown).toMatch(/Arbiters for orders.*(acme.*bolt|bolt.*acme)/);
   expect(shown).not.toContain("WARNING");
 });
@@ -298,6 +300,7 @@ interface Terms {
   readonly parameters?: Readonly<Record<string, string>>;
   readonly creatorRoles?: readonly Role[];
   readonly fund?: Partial<GenesisParticipant>;
+  readonly ledgerVersion?: number;
 }
 
 function claimNodeKey(name: string, { id: channel }: ChannelGenesis): void {
@@ -311,6 +314,7 @@ async function registerTerms({
   parameters = {},
   creatorRoles = [],
   fund = {},
+  ledgerVersion = LEDGER_VERSION,
 }: Terms): Promise<ChannelGenesis> {
   const honest = fromJson(genesisSchema, (await plan()).genesis.json);
   if (isRejection(honest)) throw new Error(`${honest}`);
@@ -319,6 +323,7 @@ async function registerTerms({
   const fundSigner = signerNamed("fund of the channel");
   const changed = {
     ...body,
+    ledgerVersion,
     fund: fundSigner.publicKey,
     parameters: Object.entries(parameters).map(([name, value]) => genesisParameter(name, value, true)),
     participants: body.participants.map((entry) => {
@@ -352,6 +357,7 @@ test.each<readonly [string, Terms]>([
   ["selfRegistration is 1", { parameters: { selfRegistration: "1" } }],
   ["fundBps is 2000, but must be at most 150", { parameters: { fundBps: "2000" } }],
   ["the community fund", { fund: { name: "bolt" } }],
+  [`ledger version is 1, but must be at least the main chain's ${LEDGER_VERSION}`, { ledgerVersion: 1 }],
 ])("H-18 a founder signs nothing if the genesis is unsafe: %s", async (problem, terms) => {
   const genesis = await registerTerms(terms);
 
@@ -399,6 +405,14 @@ test("H-18 a later member is warned of settings that a vote can have changed sin
   expect(warnings).toEqual([expect.stringContaining("acme has the role registrar")]);
 });
 
+test("H-18 a later member can join a channel that started at an earlier ledger version, and is warned", async () => {
+  const genesis = await registerTerms({ ledgerVersion: 1 });
+  claimNodeKey("bolt", genesis);
+
+  await expect(join("cast", genesis)).rejects.toBe(SENT);
+  expect(warnings).toEqual([expect.stringContaining("ledger version is 1")]);
+});
+
 test("H-18 an open channel with the waiting periods of a test chain admits only a member's new node", async () => {
   const genesis = await registerTerms(TAKEOVER);
   claimNodeKey("bolt", genesis);
@@ -433,6 +447,39 @@ test("G-5 H-18 in a channel of five, three members can appoint a certifier, but 
 
   chain.run("dyna", { kind: "proposal.vote", proposal, approves: true });
   expect(chain.require(proposals, proposal).status).toBe("PASSED");
+});
+
+test("G-5 H-18 in a channel of five, three members cannot raise the fund's share of every order", () => {
+  const { chain } = TestChannel.open(main, { members: ["acme", "bolt", "cast", "dyna", "echo"] });
+  const action = { kind: "fundBps", bps: 2_000 } as const;
+  const { events } = chain.run("acme", { kind: "proposal.open", action, closesAt: addNanos(chain.now, DAY) });
+  const opened = events.find((it) => isEvent(it, "proposal.opened"));
+  const { proposal } = must(opened, "the new proposal");
+
+  const statuses = ["bolt", "cast", "dyna"].map((name) => {
+    chain.run(name, { kind: "proposal.vote", proposal, approves: true });
+    return chain.require(proposals, proposal).status;
+  });
+
+  expect(statuses).toEqual(["OPEN", "OPEN", "PASSED"]);
+});
+
+test("H-4 H-18 a removed member is no registrar when a majority reinstates it", () => {
+  const withRegistrar = (entry: GenesisPlan["participants"][number]) =>
+    entry.name === "cast" ? { ...entry, roles: [...entry.roles, "registrar" as const] } : entry;
+  const channel = TestChannel.open(main, {
+    members: ["acme", "bolt", "cast"],
+    plan: (it) => ({ ...it, participants: it.participants.map(withRegistrar) }),
+  });
+  const { chain } = channel;
+  const rolesOfCast = () => chain.require(participants, chain.id("cast")).roles.map((it) => it.role);
+  const before = rolesOfCast();
+
+  channel.removeMember("cast");
+  chain.pass({ kind: "participant.reinstate", participant: chain.id("cast") });
+
+  expect(before).toContain("registrar");
+  expect(rolesOfCast()).toEqual(before.filter((it) => it !== "registrar"));
 });
 
 test("a member votes only for its own request, and a current member's new node needs no vote", async () => {

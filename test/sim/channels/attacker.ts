@@ -3,6 +3,7 @@ import { op } from "@touchmark/client";
 import { Amount, addNanos, DAY, Duration, equalBytes, Nanos } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import {
+  CLAIM_LAG_MAX,
   channelAnchors,
   channelOutboxes,
   receivedTransfers,
@@ -117,7 +118,9 @@ export class Attacker {
       sentAt: main.now,
       status: "PENDING",
     });
-    this.forge([entry], (state) => receiveOp(state, key));
+
+    // H-19: a withdrawal needs two proofs.
+    for (const ahead of [0, CLAIM_LAG_MAX]) this.forge([entry], (state) => receiveOp(state, key), ahead);
   }
 
   /** Signs a block, a validator set or a fork. With a quorum, each of these ends the honest relayer's work. */
@@ -206,10 +209,14 @@ export class Attacker {
     };
   }
 
-  private forge(entries: readonly StoredEntry[], build: (state: ForgedState) => Op): void {
+  private forge(entries: readonly StoredEntry[], build: (state: ForgedState) => Op, blocksAhead = 0): void {
     const forgery = this.forgery();
-    if (forgery !== undefined)
-      this.sendForged(build(new ForgedState(this.world.supply.chain, entries, forgery)));
+    if (forgery === undefined) return;
+
+    const { chain } = this.world.supply;
+    this.sendForged(
+      build(new ForgedState(chain, entries, { ...forgery, height: chain.height + blocksAhead })),
+    );
   }
 
   private sendForged(forged: Op): void {

@@ -3,6 +3,7 @@
  * transfers and blocks really exist, and uses no code of the channels module.
  */
 import type { OpOf } from "@touchmark/client";
+import { defaultParams } from "@touchmark/consensus";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import {
@@ -43,10 +44,15 @@ interface Link {
   /** Transfer n is at index n − 1. */
   readonly deposits: Transfer[];
   readonly withdrawals: Transfer[];
+  /** The height of each withdrawal's first proof. */
+  readonly provenWithdrawals: Map<number, number>;
   readonly paidWithdrawals: Set<number>;
   /** The organisations that have ever claimed a validator key. */
   readonly joined: Set<string>;
 }
+
+/** P-2: a validator signs at most this many blocks above its last final one. */
+const { window: WINDOW } = defaultParams(2);
 
 type Relayed = OpOf<"channel.receive" | "channel.acknowledge" | "channel.refund">;
 
@@ -74,7 +80,7 @@ export class Checker {
     this.links = watched.map(({ channel, isHonest }) => ({
       ...{ channel, isHonest, closure: new ClosureChecker(channel, isHonest, coverage) },
       ...{ accounts: new Accounts(), net: new Accounts(), deposits: [], withdrawals: [] },
-      ...{ paidWithdrawals: new Set(), joined: new Set(channel.founders) },
+      ...{ provenWithdrawals: new Map(), paidWithdrawals: new Set(), joined: new Set(channel.founders) },
     }));
   }
 
@@ -146,13 +152,22 @@ export class Checker {
     sent.push({ name, amount, deadline, isApplied: false, isRefunded: false });
   }
 
-  private receive(link: Link, chain: MemoryChain, { seq, transfer }: OpOf<"channel.receive">, time: bigint) {
+  private receive(link: Link, chain: MemoryChain, op: OpOf<"channel.receive">, time: bigint) {
+    const { seq, transfer, certificate } = op;
     const [name, isWithdrawal] = [this.nameOf(transfer.account), chain === this.main];
     const what = `${isWithdrawal ? "withdrawal" : "deposit"} ${seq}`;
     ensure(link.joined.has(name) && transfer.currency === "EUR", `${what} has a foreign payee or currency`);
     ensure(time <= transfer.deadline, `${what} was applied after its deadline`);
     if (isWithdrawal) {
       ensure(!link.paidWithdrawals.has(seq), `${what} was applied twice`);
+
+      // H-19: the first proof moves no money.
+      const first = link.provenWithdrawals.get(seq);
+      if (first === undefined) return void link.provenWithdrawals.set(seq, certificate.height);
+      ensure(
+        certificate.height >= first + WINDOW,
+        `${what} was applied before it was final for every signer`,
+      );
       link.paidWithdrawals.add(seq);
     }
     if (link.isHonest) {

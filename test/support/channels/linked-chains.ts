@@ -24,8 +24,10 @@ import type { Op } from "@touchmark/state";
 import {
   type Action,
   ANCHOR_CHANGES_MAX,
+  anchorNeededForDeposits,
   type Channel,
   type ChannelRegistration,
+  CLAIM_LAG_MAX,
   channelAnchors,
   channelIdOf,
   channelJoinDigest,
@@ -224,12 +226,19 @@ export class TestChannel {
     this.main.run(this.relayer, acknowledgeOp(this.chain, key));
   }
 
+  /** H-19: sends a withdrawal's first proof, and makes the blocks after which the next proof delivers it. */
+  proveWithdrawal(key: TransferKey): void {
+    this.main.run(this.relayer, receiveOp(this.chain, key));
+    for (let count = 0; count < CLAIM_LAG_MAX; count++) this.chain.block();
+  }
+
   deliverWithdrawal(key: TransferKey): void {
+    this.proveWithdrawal(key);
     this.main.run(this.relayer, receiveOp(this.chain, key));
     this.chain.run(this.relayer, acknowledgeOp(this.main, key));
   }
 
-  /** Anchors each chain's validator set changes and a new block on the other chain. */
+  /** Anchors each chain's validator set changes and a new block on the other chain, so that members can deposit. */
   anchor(): void {
     this.anchorOn(this.chain, this.main);
     this.anchorOn(this.main, this.chain);
@@ -275,6 +284,9 @@ export class TestChannel {
     const changes = source.changes.slice(destination.require(channelAnchors, this.id).epoch);
     for (let i = 0; i < changes.length; i += ANCHOR_CHANGES_MAX)
       destination.run(this.relayer, anchorChangesOp(changes.slice(i, i + ANCHOR_CHANGES_MAX), this.id));
+
+    const needed = anchorNeededForDeposits(destination.require(channelAnchors, this.id)) ?? 0;
+    while (source.height < needed) source.block();
     destination.run(this.relayer, anchorBlockOp(source, this.id));
   }
 

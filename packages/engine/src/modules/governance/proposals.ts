@@ -652,10 +652,15 @@ export function votesNeeded(action: Action, { size, voters, isChannel }: Elector
   // L-1001: a waiver needs every validator that can vote.
   if (needsAllVotes(action)) return Math.max(voters, quorumOf(size));
 
-  // H-18: two registrars can recover any account, and only a quorum is trusted with a channel's pool.
-  const appointsChannelRegistrar = isChannel && action.kind === "role.grant" && action.role === "registrar";
-  const needsQuorum = appointsChannelRegistrar || actionRuleOf(action).threshold === "quorum";
+  // H-18: only a quorum is trusted with a channel's pool.
+  const needsQuorum =
+    (isChannel && reachesMembersMoney(action)) || actionRuleOf(action).threshold === "quorum";
   return needsQuorum ? quorumOf(size) : majorityOf(size);
+}
+
+/** Two registrars can recover any account, and a majority can spend the fund's share of every order. */
+function reachesMembersMoney(action: Action): boolean {
+  return action.kind === "fundBps" || (action.kind === "role.grant" && action.role === "registrar");
 }
 
 function needsAllVotes(action: Action): boolean {

@@ -1,5 +1,5 @@
 /** H-17: the members' balances in a closed channel, proven under one state root, decide the default payout. */
-import { equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from "@touchmark/core";
+import { encode, equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from "@touchmark/core";
 import {
   balances,
   CHANNEL_ACCOUNTS_MAX,
@@ -23,7 +23,7 @@ import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";
 import { netOf } from "./pool.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
-import { type ChannelPool, channelInflows, channelParties, channelPools } from "./records.ts";
+import { type ChannelPool, channelInflows, channelParties, channelPools, netAmounts } from "./records.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;
 const claimed = event("channel.claimed", 2043, { ...poolFields, height: Height.schema }, channelParties);
@@ -54,7 +54,21 @@ export function moneyOwed(
  * P-2: a validator signs up to this many blocks above its last final one. Other members can complete the
  * certificates of those blocks, anchor one, and never send it to that validator.
  */
-const CLAIM_LAG_MAX = 4;
+export const CLAIM_LAG_MAX = 4;
+
+/**
+ * H-20: the height that must be anchored before the replaced validator set can no longer certify a claim.
+ * Undefined if it cannot now.
+ */
+export function anchorNeededForDeposits({ previousSet, height }: ChannelAnchor): number | undefined {
+  if (previousSet === undefined) return undefined;
+  const needed = previousSet.lastHeight + CLAIM_LAG_MAX + 1;
+  return height < needed ? needed : undefined;
+}
+
+function isSameAmounts(a: ChannelPool["deposits"], b: ChannelPool["deposits"]): boolean {
+  return equalBytes(encode(netAmounts, a), encode(netAmounts, b));
+}
 
 /** A member may have no certificate of the anchored set, if the channel halted when that set took over. */
 function signersOf({ previousSet, ...current }: ChannelAnchor, certificate: ChainCertificate) {
@@ -101,7 +115,9 @@ export const claim = operation({
     }
 
     const owed = moneyOwed(channel.accounts, pool.deposits, proven);
-    const by = [...withoutId(pool.claim?.by ?? [], ctx.acting), ctx.acting];
+    // The inbox asks every member that is not listed to claim, so each one learns of changed amounts.
+    const agreeing = pool.claim !== undefined && isSameAmounts(pool.claim.owed, owed) ? pool.claim.by : [];
+    const by = [...withoutId(agreeing, ctx.acting), ctx.acting];
     ctx.put(channelPools, key, { ...pool, claim: { height, owed, by } });
     ctx.emit(claimed, { ...key, height });
   },

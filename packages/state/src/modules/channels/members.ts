@@ -19,6 +19,7 @@ import {
   encryptionKeys,
   endSuspension,
   event,
+  executeRoleWithdraw,
   executeValidatorRemove,
   indexName,
   isUsableEncryptionKey,
@@ -29,6 +30,7 @@ import {
   refuse,
   requireDistinct,
   requireNotClosed,
+  roleWithdrawn,
   SINGLETON_KEY,
 } from "@touchmark/engine";
 import { requireLink } from "./guards.ts";
@@ -75,7 +77,7 @@ function registerMember(ctx: Context, { key, legalDigest, name, country, roles }
   return id;
 }
 
-/** A returning member keeps its participant, with its roles, records and history. */
+/** A returning member keeps its participant, with its records, its history and every role but registrar. */
 function reinstateMember(ctx: Context, id: Id<"acct">, { key }: MemberRequest): Id<"acct"> {
   const participant = requireNotClosed(ctx, id);
   check(equalBytes(participant.key, key), "KEY_MISMATCH");
@@ -126,9 +128,12 @@ function removeMember(ctx: Context, participant: Id<"acct">): void {
   if (keys.some((it) => it.status !== "LEAVING")) executeValidatorRemove(ctx, participant);
   dropFollowers(ctx, "participant", participant);
 
-  const { status, suspendedUntil } = ctx.require(participants, participant);
+  const { status, suspendedUntil, roles } = ctx.require(participants, participant);
   const isBlocked = status === "CLOSED" || (status === "SUSPENDED" && suspendedUntil === undefined);
   if (!isBlocked) confirmSuspension(ctx, participant);
+
+  // H-18: a majority can end the suspension, but only a quorum may appoint a registrar.
+  if (roles.some((it) => it.role === "registrar")) executeRoleWithdraw(ctx, participant, "registrar");
 
   const members = link.members.map((it) => (it === member ? { ...it, isRemoved: true } : it));
   ctx.put(channelLink, SINGLETON_KEY, { ...link, members });
@@ -144,7 +149,7 @@ export const memberActions = [
   }),
   actionHandler(removeMemberAction, {
     codes: ["NOT_A_MEMBER"],
-    events: [memberRemoved, transferSent],
+    events: [memberRemoved, roleWithdrawn, transferSent],
     run: (ctx, { participant }) => removeMember(ctx, participant),
   }),
 ] as const;

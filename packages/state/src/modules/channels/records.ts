@@ -116,14 +116,14 @@ const keyChannelParties: Parties<{ readonly key: { readonly channel: Id<"chan"> 
   includes: (member, { key }) => isChannelParty(member, key.channel),
 };
 
-const netAmounts = list(tuple({ account: acct, net: measureSchema }), 0, CHANNEL_ACCOUNTS_MAX);
+export const netAmounts = list(tuple({ account: acct, net: measureSchema }), 0, CHANNEL_ACCOUNTS_MAX);
 
 const pool = tuple({
   /** The money locked for the channel. It equals the sum of the net deposits. */
   amount: Amount.schema,
   /** Deposits minus withdrawals and refunds. Negative for a member that has earned money in the channel. */
   deposits: netAmounts,
-  /** H-17: what each member is owed by the channel's state at `height`. `by` lists everyone that has claimed. */
+  /** H-17: what each member is owed by the channel's state at `height`. `by` has claimed those amounts. */
   claim: trailing(
     tuple({ height: Height.schema, owed: netAmounts, by: list(acct, 1, CHANNEL_ACCOUNTS_MAX) }),
   ),
@@ -131,6 +131,15 @@ const pool = tuple({
 export type ChannelPool = ValueOf<typeof pool>;
 const poolKey = tuple({ channel: channelId, currency: currencyCode });
 export const channelPools = keyspace("channelPools", 402, poolKey, pool, keyChannelParties);
+
+/** H-19: the channel's height at which a withdrawal was first proven. Its delivery removes the entry. */
+export const provenWithdrawals = keyspace(
+  "provenWithdrawals",
+  406,
+  tuple({ channel: channelId, seq: countSchema }),
+  Height.schema,
+  keyChannelParties,
+);
 
 export const channelPayouts = list(
   tuple({ account: acct, currency: currencyCode, amount: Amount.schema }),
@@ -273,6 +282,7 @@ export const channelsManifest = {
     payoutProposals,
     disclosures,
     disclosedFiles,
+    provenWithdrawals,
     sentTransfers,
     receivedTransfers,
     channelOutboxes,
@@ -309,6 +319,11 @@ export const channelsManifest = {
       2013,
       "The main chain's recovery omits a block that this channel has relied on",
       "The channel cannot follow this recovery. Close the channel, and divide its pool by agreement.",
+    ],
+    CHANNEL_BLOCKS_NEEDED: [
+      2014,
+      "The main chain needs a later block of the channel first",
+      "Run the channel's relayer, which causes that block and proves it. Then try again.",
     ],
   },
 } as const satisfies Manifest;

@@ -2,12 +2,13 @@
  * H-7 to H-10: deposits and withdrawals. The source chain takes the money and records the transfer. The
  * destination applies it once, before its deadline. A proof of either outcome ends the transfer at the source.
  */
-import { equalBytes, type Id, must, Nanos, type TupleOf, tuple } from "@touchmark/core";
+import { equalBytes, Height, type Id, must, Nanos, type TupleOf, tuple } from "@touchmark/core";
 import {
   acct,
   balanceOf,
   type Context,
   chainCertificate,
+  channelAnchors,
   channelId,
   check,
   credit,
@@ -21,11 +22,13 @@ import {
   removeDependent,
   stateProof,
 } from "@touchmark/engine";
+import { anchorNeededForDeposits, CLAIM_LAG_MAX } from "./claim.ts";
 import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 import {
   channelOutboxes,
   channelParties,
+  provenWithdrawals,
   receivedTransfers,
   type SentTransfer,
   sentTransfers,
@@ -49,6 +52,12 @@ import {
 const transferReceived = event("channel.transferReceived", 2021, eventFields, channelParties);
 const transferDelivered = event("channel.transferDelivered", 2022, eventFields, channelParties);
 const transferRefunded = event("channel.transferRefunded", 2023, eventFields, channelParties);
+const withdrawalProven = event(
+  "channel.withdrawalProven",
+  2024,
+  { ...transferKeyFields, height: Height.schema },
+  channelParties,
+);
 
 const sendFields = { channel: channelId, ...moneyFields, deadline: Nanos.schema } as const;
 
@@ -59,14 +68,19 @@ export const deposit = operation({
   who: "A member of the channel, on the main chain",
   rights: { staff: [], session: "scoped", essential: false },
   description:
-    "Lock your money in the channel's pool, to be minted to your account in the channel. It can be refunded if it has not arrived by `deadline`, which the `transferTermMax` parameter limits.",
-  codes: [...DEBIT_CODES, "MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "NOT_BRIDGED"],
+    "Lock your money in the channel's pool, to be minted to your account in the channel. It can be refunded if it has not arrived by `deadline`, which the `transferTermMax` parameter limits. After a change of the channel's validators, the fifth block of the new set must be anchored first.",
+  codes: [...DEBIT_CODES, "MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "NOT_BRIDGED", "CHANNEL_BLOCKS_NEEDED"],
   events: [transferSent],
   objects: ({ channel }) => [channel],
   run(ctx, { channel: id, currency, amount, deadline }) {
     const channel = requireChannel(ctx, id);
     check(channel.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
     requireMember(ctx, channel);
+
+    // H-20: a quorum of the replaced validator set could otherwise take this deposit with a forged claim.
+    const height = anchorNeededForDeposits(ctx.require(channelAnchors, id));
+    if (height !== undefined) refuse("CHANNEL_BLOCKS_NEEDED", { height });
+
     send(ctx, { kind: "main", channel }, id, { account: ctx.acting, currency, amount, deadline });
   },
 });
@@ -130,6 +144,24 @@ function requireRecipient(ctx: Context, side: Side, { account, currency }: Trans
   return holder;
 }
 
+/**
+ * H-19: records the first proof of a withdrawal, and returns true for a second one from a late enough block.
+ * Until then the other members may be unable to claim a state that shows whose money was withdrawn.
+ */
+function confirmWithdrawal(ctx: Context, key: TransferKey, height: Height): boolean {
+  const firstHeight = ctx.get(provenWithdrawals, key);
+  if (firstHeight === undefined) {
+    ctx.put(provenWithdrawals, key, height);
+    ctx.emit(withdrawalProven, { ...key, height });
+    return false;
+  }
+
+  const needed = firstHeight + CLAIM_LAG_MAX;
+  check(height >= needed, "CHANNEL_BLOCKS_NEEDED", { height: needed });
+  ctx.remove(provenWithdrawals, key);
+  return true;
+}
+
 export const receive = operation({
   ...relayed,
   name: "channel.receive",
@@ -137,18 +169,29 @@ export const receive = operation({
   fields: { ...provenFields, transfer: tuple({ ...transferFields, sentAt: Nanos.schema }) },
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Apply a deposit in the channel, or a withdrawal on the main chain, with a proof that the other chain sent it. A transfer applies once, and only until its deadline. The currency must not be paused, nor the recipient frozen.",
-  codes: [...PROOF_CODES, "NOT_A_MEMBER", "NOT_BRIDGED", "CURRENCY_PAUSED", "FROZEN", "POOL_EXCEEDED"],
-  events: [transferReceived],
+    "Apply a deposit in the channel, or a withdrawal on the main chain, with a proof that the other chain sent it. A withdrawal needs two proofs, at least four of the channel's blocks apart, and the first moves no money. A transfer applies once, and only until its deadline. The currency must not be paused, nor the recipient frozen.",
+  codes: [
+    ...PROOF_CODES,
+    "NOT_A_MEMBER",
+    "NOT_BRIDGED",
+    "CURRENCY_PAUSED",
+    "FROZEN",
+    "POOL_EXCEEDED",
+    "CHANNEL_BLOCKS_NEEDED",
+  ],
+  events: [transferReceived, withdrawalProven],
   run(ctx, { channel, seq, certificate, proof, transfer }) {
     const side = requireSide(ctx, channel);
     const key = { channel, seq };
     check(ctx.get(receivedTransfers, key) === undefined, "DUPLICATE");
     check(ctx.now <= transfer.deadline, "DEADLINE_PASSED");
+
     const source = new CertifiedState(ctx, channel, certificate);
     source.requireEntry(sentTransfers, key, { ...transfer, status: "PENDING" }, proof);
-    const { currency, amount } = transfer;
     const holder = requireRecipient(ctx, side, transfer);
+    if (side.kind === "main" && !confirmWithdrawal(ctx, key, certificate.height)) return;
+
+    const { currency, amount } = transfer;
     recordInflow(ctx, side, channel, transfer, amount);
     credit(ctx, holder, currency, amount);
     ctx.put(receivedTransfers, key, true);

@@ -1,4 +1,4 @@
-import { DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import {
   balanceOf,
   type ChannelAnchor,
@@ -14,10 +14,12 @@ import {
 import { enact } from "@touchmark/engine/testing";
 import { expect } from "vitest";
 import type { Op } from "../../../src/ledger/ledger.ts";
+import { CLAIM_LAG_MAX } from "../../../src/modules/channels/claim.ts";
 import {
   type Channel,
   channelPools,
   channels,
+  provenWithdrawals,
   type SentTransfer,
   sentTransfers,
 } from "../../../src/modules/channels/records.ts";
@@ -95,8 +97,14 @@ export abstract class LinkFixture {
     };
   }
 
+  /** The proof that delivers a transfer. On the main chain, the first proof (H-19) is planted. */
   receiveOp(name: string, value: number, changes: Partial<SentTransfer> = {}) {
-    return this.ops.receive(++this.received, this.incoming(name, value, changes));
+    const seq = ++this.received;
+    const transfer = this.incoming(name, value, changes);
+    if (this.ledger.view.get(channels, this.id) === undefined) return this.ops.receive(seq, transfer);
+
+    this.ledger.plant(provenWithdrawals, { channel: this.id, seq }, Height.of(1));
+    return this.ops.receive(seq, transfer, { height: 1 + CLAIM_LAG_MAX });
   }
 
   /** Refunds with a block of the other chain that is just past the transfer's deadline. */

@@ -175,8 +175,9 @@ describe("payout", () => {
   test("H-13 an arbiter that has become a member cannot rule", () => {
     const it = new MainFixture();
     it.mustSend("Arb", it.joinOp("Arb", "v3"));
+    it.mustSend("Mia", it.sendOp(10));
     it.changeValidators("v1", "v2", "v3");
-    it.mustSend("Mia", it.sendOp(10), it.ops.reportFork());
+    it.mustSend("Mia", it.ops.reportFork());
     it.ledger.wait(14n * DAY);
     expect(it.code("Arb", it.divideOp("channel.rule", { Arb: 10 }))).toBe("NOT_INDEPENDENT");
   });
@@ -184,9 +185,10 @@ describe("payout", () => {
   test("H-13 L-21 without a decision, positive net deposits share the pool when the arbiter's time ends", () => {
     const it = new MainFixture();
     it.mustSend("Moe", it.joinOp("Moe", "v3"));
-    it.changeValidators("v1", "v2", "v3");
     it.mustSend("Mia", it.sendOp(60));
-    it.mustSend("Max", it.sendOp(30), it.receiveOp("Moe", 20), it.ops.reportFork());
+    it.mustSend("Max", it.sendOp(30));
+    it.changeValidators("v1", "v2", "v3");
+    it.mustSend("Max", it.receiveOp("Moe", 20), it.ops.reportFork());
     it.ledger.wait(28n * DAY - 1n);
     expect(it.pool).toBe(70);
     it.ledger.wait(1n);

@@ -87,11 +87,19 @@ const ON_MAIN = casesOf((options) => new MainFixture(options), {
     },
     WRONG_STATUS: (it) => it.closeFunded().relay(it.ops.anchor()),
   },
-  "channel.deposit": { ...SENDING, WRONG_STATUS: (it) => [it.startClosing(), SENDING.ok(it)] },
+  "channel.deposit": {
+    ...SENDING,
+    WRONG_STATUS: (it) => [it.startClosing(), SENDING.ok(it)],
+    CHANNEL_BLOCKS_NEEDED: (it) => it.code("Mia", it.ops.follow(it.ops.change(["v1"])), it.sendOp(10)),
+  },
   "channel.receive": {
     ok: afterDeposit((it) => it.relay(it.receiveOp("Max", 10))),
     ...proofRefusals((it: MainFixture, changes) => it.ops.receive(1, it.incoming("Mia", 1), changes)),
     POOL_EXCEEDED: afterDeposit((it) => it.relay(it.receiveOp("Max", 11))),
+    CHANNEL_BLOCKS_NEEDED: afterDeposit((it) => {
+      const proof = it.ops.receive(1, it.incoming("Max", 10));
+      return it.code("Cy", proof, proof);
+    }),
     NOT_A_MEMBER: afterDeposit((it) => it.relay(it.receiveOp("Cy", 1))),
     NOT_BRIDGED: (it) => it.relay(it.receiveOp("Mia", 1, { currency: "CHF" })),
     CURRENCY_PAUSED: afterDeposit((it) => [it.pause(), it.relay(it.receiveOp("Mia", 1))]),

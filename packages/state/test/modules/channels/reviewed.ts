@@ -31,6 +31,7 @@ export const channelsReviewed: ReviewedDomain = {
     "channelInflows",
     "channelOutboxes",
     "payoutProposals",
+    "provenWithdrawals",
     "sentTransfers",
     "receivedTransfers",
   ],

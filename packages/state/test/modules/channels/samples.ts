@@ -119,6 +119,7 @@ export const channelSamples: Samples = {
     { kind: "channel.validatorsChanged", channel, epoch, validators: [validator] },
     { kind: "channel.transferSent", ...transfer, deadline },
     { kind: "channel.transferReceived", ...transfer },
+    { kind: "channel.withdrawalProven", channel, seq: 7, height },
     { kind: "channel.transferDelivered", ...transfer },
     { kind: "channel.transferRefunded", ...transfer },
     { kind: "channel.closeVoted", channel, by: account, approves: true },

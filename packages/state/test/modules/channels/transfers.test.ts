@@ -2,6 +2,7 @@ import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { channelIdOf } from "@touchmark/engine";
 import { accountOf } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
+import { CLAIM_LAG_MAX } from "../../../src/modules/channels/claim.ts";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/modules/channels/records.ts";
 import { session } from "../../refusals/cases.ts";
 import { entryOf } from "../../support/foreign-chain.ts";
@@ -135,7 +136,10 @@ test("H-7 a channel's validators cannot reach another channel's pool", () => {
   const register = it.registerOp({ anchorTimeout: HOUR });
   const other = channelIdOf(it.ledger.chain, register.registration);
   it.mustSend("Max", register, it.joinOp("Max", "v1", other), it.joinOp("Max", "v2", other));
-  const op = new RelayOps(it.ledger.view, other, it.ledger.now).receive(1, it.incoming("Max", 1));
+  const ops = new RelayOps(it.ledger.view, other, it.ledger.now);
+  const transfer = it.incoming("Max", 1);
+  it.mustSend("Cy", ops.receive(1, transfer, { height: 1 }));
+  const op = ops.receive(1, transfer, { height: 1 + CLAIM_LAG_MAX });
   expect([it.relay(op), it.relay({ ...op, channel: it.id })]).toEqual([
     "POOL_EXCEEDED",
     "STATE_PROOF_INVALID",

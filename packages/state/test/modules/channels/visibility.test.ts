@@ -1,4 +1,4 @@
-import { must } from "@touchmark/core";
+import { Height, must } from "@touchmark/core";
 import { allows, channelAnchors, channelLink, type Keyspace, type Member } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/ledger/ledger.ts";
@@ -8,6 +8,7 @@ import {
   channelPools,
   channelsManifest,
   payoutProposals,
+  provenWithdrawals,
   receivedTransfers,
   sentTransfers,
 } from "../../../src/modules/channels/records.ts";
@@ -40,6 +41,7 @@ function moneyReaders(it: LinkFixture): ReadonlySet<string> {
     ofEntry(channelInflows, { channel, currency: it.currency }, { amount: amount(0), deposits: [] }),
     ofEntry(payoutProposals, { channel, account }, []),
     ofEntry(sentTransfers, { channel, seq: 1 }, it.sent(1)),
+    ofEntry(provenWithdrawals, { channel, seq: 1 }, Height.of(1)),
     ofEntry(receivedTransfers, { channel, seq: 1 }, true),
     ofEntry(channelOutboxes, channel, { sent: 0, pending: [] }),
   ];

@@ -9,6 +9,7 @@ import {
   currencies,
   SINGLETON_KEY,
 } from "@touchmark/engine";
+import { CLAIM_LAG_MAX } from "../../../src/modules/channels/claim.ts";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
 import {
   type Channel,
@@ -17,6 +18,7 @@ import {
   channels,
   channelValidators,
   payoutProposals,
+  provenWithdrawals,
   receivedTransfers,
   sentTransfers,
 } from "../../../src/modules/channels/records.ts";
@@ -160,7 +162,12 @@ const receive = relayed((world, ops, channel) => {
     ...world.all(receivedTransfers).map(([key]) => (isSame(key.channel, channel) ? key.seq : 0)),
   );
   const transfer = { account, currency, amount, deadline: world.deadline(DAY), sentAt: world.now };
-  return ops.receive(received + world.pick([0, 1, 1, 1, 2, 3]), transfer, blockChanges(world));
+  const seq = received + world.pick([0, 1, 1, 1, 2, 3]);
+
+  // H-19: a withdrawal's second proof is usually just late enough.
+  const first = world.find(provenWithdrawals, { channel, seq });
+  const later = first === undefined ? {} : { height: first + CLAIM_LAG_MAX - world.pick([0, 0, 0, 1]) };
+  return ops.receive(seq, transfer, { ...later, ...blockChanges(world) });
 });
 
 function ending(kind: "acknowledge" | "refund"): Draw {

@@ -1,5 +1,5 @@
 A deposit is refunded, a member withdraws its earnings, and the members close the channel and agree on the rest
-rules: H-5, H-8, H-10, H-11, H-13, H-15
+rules: H-5, H-8, H-10, H-11, H-13, H-15, H-19
 after: channel-opened.story
 
 when | who    | action | result
@@ -7,10 +7,14 @@ when | who    | action | result
 +1 s | Cy     | channel.refund channel=channel() seq=2 certificate=block(9, due + 1 ns) proof=absence(2) head=head()
                 ... | ok; channel.transferRefunded holder=Max amount=30
 +1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(10, @2 h, sent, 1, Max, 25, EUR, @3 h)
+                ... proof=entryProof() transfer=entry() | ok; channel.withdrawalProven height=10
++1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(13, @2 h, sent, 1, Max, 25, EUR, @3 h)
+                ... proof=entryProof() transfer=entry() | CHANNEL_BLOCKS_NEEDED
++1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(14, @2 h, sent, 1, Max, 25, EUR, @3 h)
                 ... proof=entryProof() transfer=entry() | ok; channel.transferReceived holder=Max amount=25
-+1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(10, @2 h, sent, 1, Max, 25, EUR, @3 h)
++1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(14, @2 h, sent, 1, Max, 25, EUR, @3 h)
                 ... proof=entryProof() transfer=entry() | DUPLICATE
-+1 s | Max    | channel.disclose channel=channel() subject=channelUnit(gear) certificate=block(11, @2 h, unit, gear)
++1 s | Max    | channel.disclose channel=channel() subject=channelUnit(gear) certificate=block(15, @2 h, unit, gear)
                 ... value=entry() proof=entryProof() | ok; channel.disclosed by=Max
 +1 s | Mia    | channel.close channel=channel() approves=yes | ok
 =    | Max    | channel.close channel=channel() approves=yes | ok; channel.closed reason=agreement

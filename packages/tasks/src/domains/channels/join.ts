@@ -291,6 +291,7 @@ async function summaryOf(
     `Arbiters for orders, at genesis: ${arbiters.join(", ") || "none"}`,
     ...(members ? [`Members now: ${members.join(", ")}`] : []),
     ...body.currencies.map(({ code }) => `Currency ${code} is issued inside the channel.`),
+    `Ledger version at genesis: ${body.ledgerVersion}`,
     `Optional domains: ${body.domains.join(", ")}`,
     ...parameterNotes(genesis),
     ...terms.modules.map(

@@ -6,12 +6,18 @@ import type { FinalityCertificate } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import {
   acceptsClaims,
+  anchorNeededForDeposits,
+  CLAIM_LAG_MAX,
   channelPools,
+  INITIAL_VERSIONS,
   type Keyspace,
   type Op,
+  provenWithdrawals,
   receivedTransfers,
   type SentTransfer,
+  SINGLETON_KEY,
   sentTransfers,
+  versions,
 } from "@touchmark/state";
 import { AnchoredSet } from "./anchored-set.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";
@@ -44,6 +50,8 @@ export interface RelayStep {
   readonly kind:
     | "validators"
     | "anchor"
+    | "block"
+    | "prove"
     | "receive"
     | "acknowledge"
     | "refund"
@@ -79,7 +87,7 @@ interface PlanOptions {
   readonly crypto?: LightCrypto | undefined;
   /** Chooses the pending transfers to work on. The default is all of them. */
   readonly select?: ((from: ChainName, pending: readonly number[]) => readonly number[]) | undefined;
-  /** Plans only transfers and the validator set changes that they need. */
+  /** Plans only transfers, and the validator set changes, blocks and anchors that they need. */
   readonly transfersOnly?: boolean | undefined;
   /** Whether to plan the claim that has this description. The default is no claims. */
   readonly selectClaim?: ((description: string) => boolean) | undefined;
@@ -87,6 +95,8 @@ interface PlanOptions {
 
 const ANCHOR_INTERVAL_MAX = 10n * MINUTE;
 const ANCHORS_PER_TIMEOUT = 6n;
+/** H-19: a main chain of an earlier ledger version releases a withdrawal with its first proof. */
+const FIRST_VERSION_WITH_TWO_PROOFS = 2;
 
 /** The interval is fixed, so that the times of anchors reveal nothing about activity in the channel. */
 export function anchorInterval(anchorTimeout: Duration): Duration {
@@ -173,6 +183,7 @@ class Planner {
       if (!transfersOnly) this.planAnchor(to);
     }
 
+    if (this.accepts("main")) this.planAnchorForDeposits();
     if (!transfersOnly) this.planClosure();
     await this.planClaims().catch(this.failed("channel"));
     for (const from of CHAIN_NAMES) {
@@ -237,25 +248,47 @@ class Planner {
 
   /** The anchor's own time decides when the next is due, so several relayers share one schedule. */
   private planAnchor(to: ChainName): void {
-    const { id, now } = this.options;
+    const { now } = this.options;
     const { anchor } = this.state[to];
-    const { value, proof, certificate } = this.state[otherChain(to)].head;
+    const { value, certificate } = this.state[otherChain(to)].head;
     const { anchorTimeout, status } = this.state.main.record.value;
 
     const time = value.header.time < now ? value.header.time : now;
     const cancelsRequest = to === "main" && status === "CLOSING" && now - time < anchorTimeout;
     const isDue =
       anchor.height === 0 || cancelsRequest || time - anchor.time >= anchorInterval(anchorTimeout);
-    if (!isDue || certificate.height <= anchor.height) return;
+    if (isDue && certificate.height > anchor.height) this.addAnchor(to, "anchor");
+  }
 
+  /** Sends the other chain's latest block, at most once in a round. */
+  private addAnchor(to: ChainName, kind: "anchor" | "block"): void {
+    if (this.steps[to].some((it) => it.kind === "anchor" || it.kind === "block")) return;
+
+    const { certificate, ...head } = this.state[otherChain(to)].head;
+    const anchored = `${to === "main" ? "channel" : "main-chain"} block ${certificate.height}`;
     this.add(to, certificate, {
-      kind: "anchor",
-      op: op("channel.anchor", {
-        channel: id,
-        update: { kind: "block", certificate, head: { value, proof } },
-      }),
-      description: `anchor ${to === "main" ? "channel" : "main-chain"} block ${certificate.height}`,
+      kind,
+      op: op("channel.anchor", { channel: this.options.id, update: { kind: "block", certificate, head } }),
+      description: kind === "anchor" ? `anchor ${anchored}` : "cause a block",
     });
+  }
+
+  /**
+   * An idle channel makes one block a minute. Any transaction causes another, even a refused one, and every
+   * relayer's key can send an anchor. A height that is far ahead belongs to a fork, or this node is behind.
+   */
+  private planBlockTowards(height: number): void {
+    const missing = height - this.state.channel.head.certificate.height;
+    if (missing <= CLAIM_LAG_MAX + 1) this.addAnchor("channel", "block");
+  }
+
+  /** H-20: deposits are refused after a validator set change, so this anchor does not wait for the interval. */
+  private planAnchorForDeposits(): void {
+    const needed = anchorNeededForDeposits(this.state.main.anchor);
+    if (needed === undefined) return;
+
+    if (this.state.channel.head.certificate.height >= needed) this.addAnchor("main", "anchor");
+    else this.planBlockTowards(needed);
   }
 
   private planClosure(): void {
@@ -340,14 +373,33 @@ class Planner {
     const read = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.prove(to, space, key)).value;
     const obstacle = await deliveryObstacle(read, to, id, sent.value);
     if (obstacle !== undefined) return this.wait(transfer, obstacle);
+
     const { certificate, proof } = sent;
+    const needed = await this.heightToDeliver(transfer);
+    if (needed !== undefined && certificate.height < needed) {
+      if (this.accepts("channel")) this.planBlockTowards(needed);
+      else this.wait(transfer, `the channel must reach block ${needed} first`);
+      return;
+    }
+
     const { status: _, ...fields } = sent.value;
     this.add(to, certificate, {
-      kind: "receive",
+      kind: needed === undefined ? "prove" : "receive",
       op: op("channel.receive", { channel: id, seq: transfer.seq, certificate, proof, transfer: fields }),
-      description: `deliver ${describeTransfer(transfer)}`,
+      description: `${needed === undefined ? "prove" : "deliver"} ${describeTransfer(transfer)}`,
       transfer,
     });
+  }
+
+  /** H-19: the lowest height whose proof delivers the transfer. Undefined for a withdrawal without a first proof. */
+  private async heightToDeliver({ from, seq }: TransferRef): Promise<number | undefined> {
+    if (from === "main") return 0;
+
+    const { value: { active } = INITIAL_VERSIONS } = await this.prove("main", versions, SINGLETON_KEY);
+    if (active < FIRST_VERSION_WITH_TWO_PROOFS) return 0;
+
+    const { value: first } = await this.prove("main", provenWithdrawals, { channel: this.options.id, seq });
+    return first === undefined ? undefined : first + CLAIM_LAG_MAX;
   }
 
   private wait(transfer: TransferRef, reason: string): void {

@@ -22,8 +22,8 @@ export interface RelayerOptions {
   readonly channel: RelayChain;
   readonly now: () => Nanos;
   readonly crypto?: LightCrypto | undefined;
-  /** Relays only this transfer, and the validator set changes that it needs. */
-  readonly only?: TransferRef | undefined;
+  /** Relays only this transfer, or none, besides the validator set changes and the anchors that transfers need. */
+  readonly only?: TransferRef | "no transfer" | undefined;
   /** H-17: also claims the balances of a closed channel, which reveals them on the main chain. */
   readonly claims?: boolean | undefined;
 }
@@ -45,7 +45,12 @@ const RETRY_DELAY_MAX = 60n * SECOND;
 /** A closed channel can keep making blocks. */
 const CLAIM_INTERVAL = HOUR;
 /** The refusals of a step that has been executed already. */
-const SUPERSEDED_CODES: readonly string[] = ["DUPLICATE", "ANCHOR_NOT_NEW", "WRONG_STATUS"];
+const SUPERSEDED_CODES: readonly string[] = [
+  "DUPLICATE",
+  "ANCHOR_NOT_NEW",
+  "WRONG_STATUS",
+  "CHANNEL_BLOCKS_NEEDED",
+];
 
 interface Retry {
   readonly at: bigint;
@@ -121,6 +126,8 @@ export class Relayer {
   /** Transfers that have not failed come first, so that those which cannot be delivered never block them. */
   private select(from: ChainName, pending: readonly number[]): readonly number[] {
     const { only } = this.options;
+    if (only === "no transfer") return [];
+
     const retryAt = (seq: number) => this.retries.get(describeTransfer({ from, seq }))?.at ?? 0n;
     return pending
       .filter((seq) => only === undefined || (only.from === from && only.seq === seq))
@@ -148,7 +155,8 @@ export class Relayer {
     }
 
     const failure = await this.options[to].send(step.op).catch(transientMessage);
-    if (failure === undefined) {
+    const hasCausedBlock = step.kind === "block" && failure === "ANCHOR_NOT_NEW";
+    if (failure === undefined || hasCausedBlock) {
       this.retries.delete(name);
       if (step.kind === "claim") this.nextClaims.set(step.description, this.options.now() + CLAIM_INTERVAL);
       results.executed.push({ ...step, to });

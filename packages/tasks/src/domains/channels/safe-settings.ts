@@ -1,6 +1,6 @@
 /**
- * H-18: the roles and parameters that a channel may start with. The creator chooses them alone, so everything that
- * is not listed here is unsafe. That includes each role and parameter that a later release adds.
+ * H-18: the roles, parameters and ledger version that a channel may start with. The creator chooses them alone, so
+ * everything that is not listed here is unsafe. That includes each role and parameter that a later release adds.
  */
 
 import { type ChannelGenesis, fundEntryOf, InputError } from "@touchmark/client";
@@ -101,6 +101,13 @@ function fundProblems({ name, fund, participants }: GenesisBody): readonly strin
   return isStandard ? [] : ["the name or the details of the community fund were changed"];
 }
 
+/** An earlier version lacks the later fixes, such as the quorum that a registrar's appointment needs. */
+async function versionProblems(main: TaskClient, { ledgerVersion }: GenesisBody): Promise<readonly string[]> {
+  const { active } = await main.ledgerVersions();
+  if (ledgerVersion >= active) return [];
+  return [`the ledger version is ${ledgerVersion}, but must be at least the main chain's ${active}`];
+}
+
 function unsafeGenesis(problems: readonly string[], advice: string): InputError {
   const message = `the channel's settings could let a few members take or freeze the deposits: ${problems.join("; ")}`;
   return new InputError(message, advice, "INVITATION_INVALID");
@@ -129,6 +136,7 @@ export async function checkChannelSettings(
     ...body.participants.flatMap(roleProblems),
     ...checked.flatMap((name) => parameterProblems(body, name)),
     ...fundProblems(body),
+    ...(await versionProblems(main, body)),
   ];
   if (problems.length === 0) return;
 
@@ -145,6 +153,6 @@ export async function checkChannelSettings(
   }
 
   main.warn(
-    `The channel started with unsafe settings: ${problems.join("; ")}. Before you deposit, check its current roles and parameters on your own node.`,
+    `The channel started with unsafe settings: ${problems.join("; ")}. Before you deposit, check its current roles, parameters and ledger version on your own node.`,
   );
 }

@@ -4,7 +4,9 @@ import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
 import {
+  anchorNeededForDeposits,
   type Channel,
+  channelAnchors,
   channelLink,
   channels,
   receivedTransfers,
@@ -161,6 +163,7 @@ async function sendTransfer(
   const receipt = await run.submitOnly(
     async () => {
       await confirmTransfer(clients, from, input);
+      if (from === "main") await anchorNewValidators(clients, id);
       const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
       return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
     },
@@ -243,6 +246,30 @@ async function memberAccount(clients: ChannelClients, from: ChainName, record: C
   throw new InputError(`you are not a member of channel ${record.name}`, MEMBER_ADVICE, "NOT_A_MEMBER");
 }
 
+/** H-20: after a validator set change, the main chain accepts no deposit until a later block is anchored. */
+async function anchorNewValidators(clients: ChannelClients, id: Id<"chan">): Promise<void> {
+  const { main } = clients;
+  const relayer = Relayer.connect(clients, id, { only: "no transfer" });
+  const until = Date.now() + (main.options.timeoutMs ?? WAIT_MS_DEFAULT);
+
+  let reason = "the channel has made too few blocks";
+  while (anchorNeededForDeposits(await main.require(channelAnchors, id)) !== undefined) {
+    if (Date.now() > until) {
+      throw new InputError(
+        `the channel's validators have changed, and a later block could not be anchored: ${reason}`,
+        "No money was sent. Deposit when the channel makes blocks again.",
+        "CHANNEL_BLOCKS_NEEDED",
+        { fix: suggest("channel.show", idToText("chan", id)) },
+      );
+    }
+
+    main.progress({ message: "Anchoring a block of the channel's new validators" });
+    const { executed, problems } = await relayer.round();
+    reason = problems[0]?.message ?? reason;
+    if (executed.length === 0) await main.sleep(POLL_MS);
+  }
+}
+
 async function awaitOutcome(
   clients: ChannelClients,
   id: Id<"chan">,
@@ -282,7 +309,7 @@ async function awaitOutcome(
     const sent = await source.get(sentTransfers, key).catch(failed);
     if (sent !== undefined && sent.status !== "PENDING") return sent.status;
     if (Date.now() > until) throw stillPending(transfer, reason, sent?.deadline);
-    await source.sleep(POLL_MS);
+    if (!round?.executed.length) await source.sleep(POLL_MS);
   }
 }
 

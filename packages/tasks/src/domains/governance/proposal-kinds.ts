@@ -7,6 +7,7 @@ import {
   type CustomModuleEntry,
   currencies,
   customModuleEntry,
+  FIRST_VERSION_WITH_DIGEST,
   LEDGER_VERSION,
   type LimitName,
   OPTIONAL_DOMAIN_NAMES,
@@ -454,6 +455,14 @@ export const proposeVersion = proposalTask({
       throw new InputError(
         `the chain runs ledger version ${active}, so it cannot activate version ${version}`,
         `Propose version ${active + 1}. A chain is upgraded one version at a time.`,
+      );
+    }
+
+    // The running version could not decode such a proposal.
+    if (input.digest !== undefined && version < FIRST_VERSION_WITH_DIGEST) {
+      throw new InputError(
+        `a proposal for ledger version ${version} cannot name a digest`,
+        "Leave the digest out.",
       );
     }
 
