@@ -1,5 +1,5 @@
 /** Members keep the certificates of a channel's last blocks to themselves, or sign with a replaced validator set. */
-import { Api, op } from "@touchmark/client";
+import { Api, type OpOf, op } from "@touchmark/client";
 import { defaultParams } from "@touchmark/consensus";
 import { Amount, DAY, must } from "@touchmark/core";
 import { balances, channelLink, channelPools, proveEntry, SINGLETON_KEY } from "@touchmark/state";
@@ -188,7 +188,7 @@ describe("two of four members that withhold their last votes, in which one pays 
     supply.deliverDeposit(supply.deposit("acme", MOVED));
     supply.anchor();
 
-    const claims = new Map([[chain.height, claimOp(chain, id)]]);
+    const claims = new Map<number, OpOf<"channel.claim">>([[chain.height, claimOp(chain, id)]]);
     const payment = op("pay.transfer", { to: chain.id("bolt"), currency: "EUR", amount: Amount.of(MOVED) });
     for (let count = 0; count < WINDOW; count++) claims.set(chain.block().height, claimOp(chain, id));
     chain.run("acme", payment);

@@ -2,7 +2,7 @@
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
-import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, idToText, must, type Nanos, type Txid } from "@touchmark/core";
 import {
   anchorNeededForDeposits,
   type Channel,
@@ -250,10 +250,11 @@ async function memberAccount(clients: ChannelClients, from: ChainName, record: C
 async function anchorNewValidators(clients: ChannelClients, id: Id<"chan">): Promise<void> {
   const { main } = clients;
   const relayer = Relayer.connect(clients, id, { only: "no transfer" });
+  const readAnchor = async () => must(await main.get(channelAnchors, id), "the anchor of a channel");
   const until = Date.now() + (main.options.timeoutMs ?? WAIT_MS_DEFAULT);
 
   let reason = "the channel has made too few blocks";
-  while (anchorNeededForDeposits(await main.require(channelAnchors, id)) !== undefined) {
+  while (anchorNeededForDeposits(await readAnchor()) !== undefined) {
     if (Date.now() > until) {
       throw new InputError(
         `the channel's validators have changed, and a later block could not be anchored: ${reason}`,
