@@ -101,3 +101,14 @@ test("systemd accepts both units, and the node binary accepts their flags", () =
     expect(spawnSync("sh", ["-c", line], { encoding: "utf8" }).stderr).toContain("unknown option '--hepl'");
   }
 });
+
+test.each([
+  ["the node", nodeUnit, []],
+  ["a local signer", signerUnit, []],
+  ["a remote signer", signerUnit, ["--listen", "10.0.0.5:7704"]],
+])("systemd-analyze rates the exposure of %s below 3", (_, unitOf, flags) => {
+  const file = join(user.directory, "rated.service");
+  writeFileSync(file, unitOf({ program: [process.execPath], flags, hasPassphrase: true }));
+  const report = execFileSync("systemd-analyze", ["security", "--offline=true", file], { encoding: "utf8" });
+  expect(report).toMatch(/Overall exposure level for \S+ [0-2]\.\d /);
+});

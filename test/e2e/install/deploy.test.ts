@@ -109,6 +109,12 @@ test("the integration server's examples publish only its public port", async () 
   });
 });
 
+test("systemd-analyze rates the exposure of the integration server's unit below 3", async () => {
+  const unit = join(ROOT, "deploy/integrations/touchmark-integrations.service");
+  const { stdout } = await run("systemd-analyze", ["security", "--offline=true", unit]);
+  expect(stdout).toMatch(/Overall exposure level for \S+ [0-2]\.\d /);
+});
+
 describe("the Helm chart", () => {
   test("helm lint accepts it, and the schema refuses a second replica and a changed port", async () => {
     await run("helm", ["lint", "--strict", CHART, ...REQUIRED, "--set", "podMonitor.create=true"]);

@@ -43,6 +43,31 @@ function quote(word: string): string {
   return /^[\w/.:@,=-]+$/.test(word) ? word : JSON.stringify(word).replaceAll(/[%$]/g, "$&$&");
 }
 
+/** MemoryDenyWriteExecute is absent, because Node compiles code while it runs. */
+const SANDBOX = `# A hardware HSM needs exceptions. See docs/guide/signer.md.
+CapabilityBoundingSet=
+NoNewPrivileges=yes
+UMask=0077
+PrivateDevices=yes
+PrivateTmp=yes
+ProtectSystem=strict
+ProtectHome=yes
+ProtectClock=yes
+ProtectControlGroups=yes
+ProtectHostname=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+ProtectProc=invisible
+LockPersonality=yes
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
+# Node tries some newer system calls, and continues without them. By default, the filter would kill it.
+SystemCallErrorNumber=EPERM`;
+
 function commonLines(service: Service, verb: string, { program, flags, hasPassphrase }: UnitOptions): string {
   const command = [...program, verb, "--home", homeOf(service), ...flags].map(quote).join(" ");
   const passphrase = ` --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
@@ -53,12 +78,7 @@ ExecStart=${command}${hasPassphrase ? passphrase : ""}
 StateDirectory=${service.name}
 StateDirectoryMode=0700
 Restart=on-failure
-NoNewPrivileges=yes
-PrivateTmp=yes
-ProtectSystem=strict
-ProtectHome=yes
-ProtectKernelTunables=yes
-ProtectControlGroups=yes`;
+${SANDBOX}`;
 }
 
 const HEADER =
