@@ -2,10 +2,15 @@
 
 # Required. Build the image from deploy/Dockerfile, such as registry.example.com/touchmark:1.0.
 image: ""
+# The names of the Secrets with which Kubernetes pulls the image.
+pullSecrets: []
 # Required. The address of a node.
 node: ""
 # Required. A Secret with the entries server.key, passphrase and genesis.json.
 secret: ""
+# A Secret whose entry ca.crt is a private certificate authority, such as the one that issued the node's certificate.
+# The server reads it at startup, so delete the pod after you change the entry.
+caSecret: ""
 
 # The Ingress leads only to the public port.
 ingress:
@@ -29,3 +34,11 @@ settings: {}
 
 storage:
   size: 10Gi
+  # Empty uses the cluster's default class.
+  className: ""
+
+# Before you set a memory limit, add up the limits of the workers. See "Files and queries" in the guide.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi

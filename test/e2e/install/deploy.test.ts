@@ -43,6 +43,15 @@ async function render(values: object) {
   return { find, pod: find("StatefulSet").spec.template.spec };
 }
 
+/** Renders the integration server's chart. */
+async function renderServer(...flags: readonly string[]) {
+  const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
+  const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
+  const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
+  const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
+  return { find, pod: find("StatefulSet").spec.template.spec };
+}
+
 /** The configuration that the node reads from the container's environment. */
 function configOf(container: Container) {
   return readConfig({ path: scratchFile("config.toml", ""), flags: {}, env: envOf(container) });
@@ -89,11 +98,8 @@ test("the integration server's examples publish only its public port", async () 
   const { server } = JSON.parse((await run("docker-compose", compose, { env })).stdout).services;
   // `integrations request` writes absolute paths into integrations.yaml.
   expect(server.volumes).toMatchObject([{ source: server.working_dir, target: server.working_dir }]);
-  const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
   const deployed = async (...flags: readonly string[]) => {
-    const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
-    const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
-    const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
+    const { find } = await renderServer(...flags);
     expect(find("Ingress").spec.rules[0].http.paths).toMatchObject([
       { backend: { service: { name: "acme" } } },
     ]);
@@ -115,7 +121,50 @@ test("systemd-analyze rates the exposure of the integration server's unit below 
   expect(stdout).toMatch(/Overall exposure level for \S+ [0-2]\.\d /);
 });
 
-describe("the Helm chart", () => {
+describe("the integration server's Helm chart", () => {
+  test("with caSecret, the server trusts that Secret's certificate authority", async () => {
+    const { pod } = await renderServer("--set", "caSecret=mint-ca");
+    const [server] = pod.containers;
+    expect(envOf(server)["NODE_EXTRA_CA_CERTS"]).toBe("/ca/ca.crt");
+    expect(server.volumeMounts).toContainEqual({ name: "ca", mountPath: "/ca" });
+    // A Secret from cert-manager also holds a private key, which the server must not see.
+    const secret = { secretName: "mint-ca", items: [{ key: "ca.crt", path: "ca.crt" }] };
+    expect(pod.volumes).toContainEqual({ name: "ca", secret });
+
+    const [withoutAuthority] = (await renderServer()).pod.containers;
+    expect(envOf(withoutAuthority)).not.toHaveProperty("NODE_EXTRA_CA_CERTS");
+  });
+
+  test("an upgrade replaces a pod that is not ready", async () => {
+    const { find } = await renderServer();
+    expect(find("StatefulSet").spec.podManagementPolicy).toBe("Parallel");
+  });
+
+  test("the pod has the settings that the restricted security level requires", async () => {
+    const { pod } = await renderServer();
+    expect(pod.securityContext).toMatchObject({
+      runAsNonRoot: true,
+      seccompProfile: { type: "RuntimeDefault" },
+    });
+    expect(pod.containers).toMatchObject([
+      { securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } } },
+    ]);
+  });
+
+  test("values set the resources, the pull secrets and the storage class", async () => {
+    const values = "resources.limits.memory=6Gi,pullSecrets={registry},storage.className=ssd";
+    const { find, pod } = await renderServer("--set", values);
+    expect(pod.containers[0].resources.limits).toEqual({ memory: "6Gi" });
+    expect(pod.imagePullSecrets).toEqual([{ name: "registry" }]);
+    expect(find("StatefulSet").spec.volumeClaimTemplates[0].spec.storageClassName).toBe("ssd");
+
+    // An empty name would turn off the cluster's default class.
+    const [claim] = (await renderServer()).find("StatefulSet").spec.volumeClaimTemplates;
+    expect(claim.spec).not.toHaveProperty("storageClassName");
+  });
+});
+
+describe("the node's Helm chart", () => {
   test("helm lint accepts it, and the schema refuses a second replica and a changed port", async () => {
     await run("helm", ["lint", "--strict", CHART, ...REQUIRED, "--set", "podMonitor.create=true"]);
     await expect(render({ replicas: 2 })).rejects.toThrow("replicas");

@@ -22,6 +22,8 @@ metadata:
   name: {{ .Release.Name }}
 spec:
   serviceName: {{ .Release.Name }}
+  # With OrderedReady, a corrected setting would not reach a pod that crashes.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {{ $selector }}
   template:
@@ -33,7 +35,17 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch }
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      {{- with .Values.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ . | quote }}
+        {{- end }}
+      {{- end }}
       containers:
         - name: server
           image: {{ required "Set image." .Values.image | quote }}
@@ -47,6 +59,10 @@ spec:
           env:
             - { name: TOUCHMARK_HOME, value: /var/lib/touchmark/home }
             - { name: TOUCHMARK_NODE, value: {{ required "Set node." .Values.node | quote }} }
+            {{- if .Values.caSecret }}
+            - { name: NODE_EXTRA_CA_CERTS, value: /ca/ca.crt }
+            {{- end }}
+          resources: {{ toJson .Values.resources }}
           readinessProbe:
             tcpSocket: { port: 7800 }
           securityContext:
@@ -59,14 +75,24 @@ spec:
             - { name: secret, mountPath: /secret }
             - { name: keys, mountPath: /run/touchmark }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.caSecret }}
+            - { name: ca, mountPath: /ca }
+            {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ .Release.Name }} } }
         - { name: secret, secret: { secretName: {{ required "Set secret." .Values.secret | quote }} } }
         - { name: keys, emptyDir: { medium: Memory } }
         - { name: tmp, emptyDir: { medium: Memory } }
+        {{- with .Values.caSecret }}
+        - name: ca
+          secret: { secretName: {{ . | quote }}, items: [{ key: ca.crt, path: ca.crt }] }
+        {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
         resources:
           requests: { storage: {{ .Values.storage.size }} }
