@@ -56,7 +56,8 @@ jobs:
         run: node scripts/test-data.ts
       - run: bash .ci/run ${{ matrix.part }}
 
-  # The platforms below have never been tested. When a job passes, update "Supported platforms" in docs/guide/install.md and the README.
+  # The platforms below have never been tested, so their failures block nothing.
+  # When a job passes, remove its continue-on-error, and update "Supported platforms" in docs/guide/install.md and the README.
   platform:
     name: ${{ matrix.name }}
     strategy:
@@ -66,6 +67,7 @@ jobs:
           - { name: Linux arm64, runner: ubuntu-24.04-arm }
           - { name: macOS, runner: macos-15 }
     runs-on: ${{ matrix.runner }}
+    continue-on-error: true
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
@@ -87,6 +89,7 @@ jobs:
   windows:
     name: Windows (CLI and SDK)
     runs-on: windows-2025
+    continue-on-error: true
     defaults:
       run:
         shell: bash

@@ -42,11 +42,14 @@ jobs:
   build:
     needs: version
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { arch: x64, runner: ubuntu-24.04 }
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
+    # arm64 has never been tested. If it fails, the release has only the x64 archive.
+    continue-on-error: ${{ matrix.arch == 'arm64' }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -86,11 +89,21 @@ jobs:
       id-token: write
       attestations: write
     steps:
+      # Without a name, the action would not create a directory for a single artifact.
       - uses: actions/download-artifact@v5
+        with: { name: x64, path: x64 }
+      - uses: actions/download-artifact@v5
+        continue-on-error: true
+        with: { name: arm64, path: arm64 }
       - name: Add the arm64 archive to the x64 files, which include the npm packages
+        id: combine
         run: |
-          mv arm64/*-linux-arm64.* x64
-          grep -e -linux-arm64 arm64/SHA256SUMS >> x64/SHA256SUMS
+          if [ -f arm64/SHA256SUMS ]; then
+            mv arm64/*-linux-arm64.* x64
+            grep -e -linux-arm64 arm64/SHA256SUMS >> x64/SHA256SUMS
+          else
+            echo "::warning::The arm64 build failed, so this release has no arm64 archive."
+          fi
           cd x64
           sha256sum --check SHA256SUMS
       - uses: sigstore/cosign-installer@v4.1.2

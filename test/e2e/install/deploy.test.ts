@@ -15,7 +15,7 @@ import { ConfigSection } from "@touchmark/client";
 import { readSettings } from "@touchmark/integrations";
 import { checkTransport, readConfig } from "@touchmark/node";
 import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { ROOT, run } from "./support/installation.ts";
 
@@ -60,6 +60,39 @@ function configOf(container: Container) {
 test("actionlint accepts the workflows", async () => {
   expect((await run("actionlint", [], { cwd: ROOT })).stdout).toBe("");
 });
+
+test("a failure on macOS, Windows or arm64 does not block the release for Linux on x64", () => {
+  const jobsOf = (name: string) => parse(readFileSync(join(ROOT, ".github/workflows", name), "utf8")).jobs;
+  const ci = jobsOf("ci.yml");
+  expect(ci.test).not.toHaveProperty("continue-on-error");
+  expect(ci).toMatchObject({
+    platform: { "continue-on-error": true },
+    windows: { "continue-on-error": true },
+  });
+
+  // By default, a failed job of a matrix cancels the others.
+  expect(jobsOf("release.yml").build).toMatchObject({
+    "continue-on-error": expect.stringContaining("matrix.arch == 'arm64'"),
+    strategy: { "fail-fast": false },
+  });
+});
+
+test.each([[["x64"]], [["x64", "arm64"]]])(
+  "a release lists the archives that were built: %j",
+  async (built) => {
+    const directory = scratchDirectory();
+    const archives = built.map((arch) => `touchmark-1.0.0-linux-${arch}.tar.gz`);
+    for (const arch of built) {
+      const build = `mkdir ${arch}; cd ${arch}; echo ${arch} > touchmark-1.0.0-linux-${arch}.tar.gz; sha256sum * > SHA256SUMS`;
+      await run("sh", ["-ec", build], { cwd: directory });
+    }
+
+    const { draft } = parse(readFileSync(join(ROOT, ".github/workflows/release.yml"), "utf8")).jobs;
+    const steps: readonly { readonly id?: string; readonly run: string }[] = draft.steps;
+    await run("bash", ["-ec", steps.find((it) => it.id === "combine")?.run ?? "false"], { cwd: directory });
+    expect(readFileSync(join(directory, "x64/SHA256SUMS"), "utf8").match(/touchmark-.*/g)).toEqual(archives);
+  },
+);
 
 test("npx selects the version of pnpm that package.json names", async () => {
   const { packageManager } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
