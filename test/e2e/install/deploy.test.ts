@@ -15,7 +15,7 @@ import { ConfigSection } from "@touchmark/client";
 import { readSettings } from "@touchmark/integrations";
 import { checkTransport, readConfig } from "@touchmark/node";
 import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { ROOT, run } from "./support/installation.ts";
 
@@ -43,6 +43,15 @@ async function render(values: object) {
   return { find, pod: find("StatefulSet").spec.template.spec };
 }
 
+/** Renders the integration server's chart. */
+async function renderServer(...flags: readonly string[]) {
+  const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
+  const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
+  const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
+  const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
+  return { find, pod: find("StatefulSet").spec.template.spec };
+}
+
 /** The configuration that the node reads from the container's environment. */
 function configOf(container: Container) {
   return readConfig({ path: scratchFile("config.toml", ""), flags: {}, env: envOf(container) });
@@ -51,6 +60,39 @@ function configOf(container: Container) {
 test("actionlint accepts the workflows", async () => {
   expect((await run("actionlint", [], { cwd: ROOT })).stdout).toBe("");
 });
+
+test("a failure on macOS, Windows or arm64 does not block the release for Linux on x64", () => {
+  const jobsOf = (name: string) => parse(readFileSync(join(ROOT, ".github/workflows", name), "utf8")).jobs;
+  const ci = jobsOf("ci.yml");
+  expect(ci.test).not.toHaveProperty("continue-on-error");
+  expect(ci).toMatchObject({
+    platform: { "continue-on-error": true },
+    windows: { "continue-on-error": true },
+  });
+
+  // By default, a failed job of a matrix cancels the others.
+  expect(jobsOf("release.yml").build).toMatchObject({
+    "continue-on-error": expect.stringContaining("matrix.arch == 'arm64'"),
+    strategy: { "fail-fast": false },
+  });
+});
+
+test.each([[["x64"]], [["x64", "arm64"]]])(
+  "a release lists the archives that were built: %j",
+  async (built) => {
+    const directory = scratchDirectory();
+    const archives = built.map((arch) => `touchmark-1.0.0-linux-${arch}.tar.gz`);
+    for (const arch of built) {
+      const build = `mkdir ${arch}; cd ${arch}; echo ${arch} > touchmark-1.0.0-linux-${arch}.tar.gz; sha256sum * > SHA256SUMS`;
+      await run("sh", ["-ec", build], { cwd: directory });
+    }
+
+    const { draft } = parse(readFileSync(join(ROOT, ".github/workflows/release.yml"), "utf8")).jobs;
+    const steps: readonly { readonly id?: string; readonly run: string }[] = draft.steps;
+    await run("bash", ["-ec", steps.find((it) => it.id === "combine")?.run ?? "false"], { cwd: directory });
+    expect(readFileSync(join(directory, "x64/SHA256SUMS"), "utf8").match(/touchmark-.*/g)).toEqual(archives);
+  },
+);
 
 test("npx selects the version of pnpm that package.json names", async () => {
   const { packageManager } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
@@ -89,11 +131,8 @@ test("the integration server's examples publish only its public port", async () 
   const { server } = JSON.parse((await run("docker-compose", compose, { env })).stdout).services;
   // `integrations request` writes absolute paths into integrations.yaml.
   expect(server.volumes).toMatchObject([{ source: server.working_dir, target: server.working_dir }]);
-  const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
   const deployed = async (...flags: readonly string[]) => {
-    const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
-    const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
-    const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
+    const { find } = await renderServer(...flags);
     expect(find("Ingress").spec.rules[0].http.paths).toMatchObject([
       { backend: { service: { name: "acme" } } },
     ]);
@@ -109,7 +148,56 @@ test("the integration server's examples publish only its public port", async () 
   });
 });
 
-describe("the Helm chart", () => {
+test("systemd-analyze rates the exposure of the integration server's unit below 3", async () => {
+  const unit = join(ROOT, "deploy/integrations/touchmark-integrations.service");
+  const { stdout } = await run("systemd-analyze", ["security", "--offline=true", unit]);
+  expect(stdout).toMatch(/Overall exposure level for \S+ [0-2]\.\d /);
+});
+
+describe("the integration server's Helm chart", () => {
+  test("with caSecret, the server trusts that Secret's certificate authority", async () => {
+    const { pod } = await renderServer("--set", "caSecret=mint-ca");
+    const [server] = pod.containers;
+    expect(envOf(server)["NODE_EXTRA_CA_CERTS"]).toBe("/ca/ca.crt");
+    expect(server.volumeMounts).toContainEqual({ name: "ca", mountPath: "/ca" });
+    // A Secret from cert-manager also holds a private key, which the server must not see.
+    const secret = { secretName: "mint-ca", items: [{ key: "ca.crt", path: "ca.crt" }] };
+    expect(pod.volumes).toContainEqual({ name: "ca", secret });
+
+    const [withoutAuthority] = (await renderServer()).pod.containers;
+    expect(envOf(withoutAuthority)).not.toHaveProperty("NODE_EXTRA_CA_CERTS");
+  });
+
+  test("an upgrade replaces a pod that is not ready", async () => {
+    const { find } = await renderServer();
+    expect(find("StatefulSet").spec.podManagementPolicy).toBe("Parallel");
+  });
+
+  test("the pod has the settings that the restricted security level requires", async () => {
+    const { pod } = await renderServer();
+    expect(pod.securityContext).toMatchObject({
+      runAsNonRoot: true,
+      seccompProfile: { type: "RuntimeDefault" },
+    });
+    expect(pod.containers).toMatchObject([
+      { securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } } },
+    ]);
+  });
+
+  test("values set the resources, the pull secrets and the storage class", async () => {
+    const values = "resources.limits.memory=6Gi,pullSecrets={registry},storage.className=ssd";
+    const { find, pod } = await renderServer("--set", values);
+    expect(pod.containers[0].resources.limits).toEqual({ memory: "6Gi" });
+    expect(pod.imagePullSecrets).toEqual([{ name: "registry" }]);
+    expect(find("StatefulSet").spec.volumeClaimTemplates[0].spec.storageClassName).toBe("ssd");
+
+    // An empty name would turn off the cluster's default class.
+    const [claim] = (await renderServer()).find("StatefulSet").spec.volumeClaimTemplates;
+    expect(claim.spec).not.toHaveProperty("storageClassName");
+  });
+});
+
+describe("the node's Helm chart", () => {
   test("helm lint accepts it, and the schema refuses a second replica and a changed port", async () => {
     await run("helm", ["lint", "--strict", CHART, ...REQUIRED, "--set", "podMonitor.create=true"]);
     await expect(render({ replicas: 2 })).rejects.toThrow("replicas");
