@@ -190,12 +190,18 @@ test.each([
   ["requests without a host", "GET / HTTP/1.1\r\n\r\n"],
   ["requests with an unknown expectation", head("GET /", "expect: more")],
 ])("N-141 attack: a connection with a long pipeline of %s is closed and charged", async (_, request) => {
-  const { port, openBusy } = await startServer({ receiveBurstMs: 10 });
+  const { port } = await startServer({ receiveBurstMs: 10 });
   measureAs(0);
-  const pipeline = (length: number) => openRaw(port, A, head("GET /wait") + request.repeat(length));
-  const other = await openBusy(A);
-  await expectClosed([other, await pipeline(10)], [false, true]);
-  await expectClosed([other, await pipeline(100)], [true, true]);
+  const status = (localAddress: string) =>
+    statusOf(`http://127.0.0.1:${port}/`, { localAddress }).catch(() => "refused");
+
+  // The budget covers 28 connections, unless their dropped requests count too.
+  for (let opened = 0; opened < 20; opened++) {
+    const pipeline = await openRaw(port, A, head("GET /wait") + request.repeat(100));
+    await expectClosed([pipeline], [true]);
+  }
+
+  expect([await status(A), await status(B)]).toEqual(["refused", 200]);
 });
 
 test("N-141 attack: unread responses have a memory limit, and the address with the most loses one", async () => {
