@@ -19,6 +19,9 @@ services:
     environment:
       TOUCHMARK_HOME: /var/lib/touchmark-integrations
       TOUCHMARK_NODE: ${TOUCHMARK_NODE:?set it to the address of a node}
+      # If the node's certificate is from a private authority, copy that authority's certificate into
+      # /var/lib/touchmark-integrations, and set CA_FILE to the copy's path.
+      NODE_EXTRA_CA_CERTS: ${CA_FILE:-}
     # integrations.yaml has absolute paths, so the directory must have the same path on the host and in the container.
     volumes: ["/var/lib/touchmark-integrations:/var/lib/touchmark-integrations"]
     secrets: [passphrase]

@@ -126,9 +126,10 @@ test("the integration server's examples publish only its public port", async () 
   const directory = join(ROOT, "deploy/integrations");
   const proxy = readFileSync(join(directory, "nginx.conf"), "utf8");
   expect(proxy.match(/proxy_pass .*/g)).toEqual(["proxy_pass http://127.0.0.1:7800;"]);
-  const env = { ...process.env, TOUCHMARK_NODE: "https://node.example" };
+  const env = { ...process.env, TOUCHMARK_NODE: "https://node.example", CA_FILE: "/ca.pem" };
   const compose = ["--file", join(directory, "compose.yaml"), "config", "--format", "json"];
   const { server } = JSON.parse((await run("docker-compose", compose, { env })).stdout).services;
+  expect(server.environment.NODE_EXTRA_CA_CERTS).toBe("/ca.pem");
   // `integrations request` writes absolute paths into integrations.yaml.
   expect(server.volumes).toMatchObject([{ source: server.working_dir, target: server.working_dir }]);
   const deployed = async (...flags: readonly string[]) => {
