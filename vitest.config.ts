@@ -83,6 +83,23 @@ const BROWSER: Options = { ...REAL_PROCESSES, globalSetup: [RUN_DIRECTORY, "test
 /** The long tests have no record of node starts and browser pages. Hooks run in reverse order, so the check is last. */
 const RECORDED: Options = { setupFiles: ["test/support/e2e-record/setup.ts", RELEASE_PORTS] };
 
+/** These tests run only the release archive, so they need none of the setup files. */
+const DEPLOY: TestProjectInlineConfiguration = {
+  extends: false,
+  test: {
+    name: "deploy",
+    include: ["test/deploy/*.test.ts"],
+    globalSetup: ["test/deploy/support/setup.ts"],
+    pool: "forks",
+    // Each file boots hosts of its own, and two files at once would overload a small computer.
+    maxWorkers: 1,
+    sequence: { groupOrder: 2 },
+    testTimeout: 3_600_000,
+    hookTimeout: 3_600_000,
+    expect: { requireAssertions: true, poll: { interval: 2_000, timeout: 900_000 } },
+  },
+};
+
 export default defineConfig({
   test: {
     // Threads start faster than processes.
@@ -127,6 +144,7 @@ export default defineConfig({
         ],
         env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
+      DEPLOY,
     ],
   },
 });

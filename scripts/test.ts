@@ -7,6 +7,7 @@ const HELP = `Usage: pnpm test [vitest arguments]               the quick unit, 
        pnpm test:integration [vitest arguments]   tests on real processes
        pnpm test:web [vitest arguments]           the web app in Chromium
        pnpm test:long [vitest arguments]          unit and browser tests with full sample sizes, and *.long.test.ts
+       pnpm test:deploy [vitest arguments]        the files in deploy/, on Docker, Kubernetes and systemd (needs root)
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
 With a path or a name, pnpm test also runs the matching slow tests.

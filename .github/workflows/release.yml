@@ -80,8 +80,38 @@ jobs:
           path: out/release
           if-no-files-found: error
 
+  deploy:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          package-manager-cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+      - uses: actions/download-artifact@v5
+        with: { name: x64, path: out/release }
+      - run: npx -y pnpm install --frozen-lockfile
+      - name: Run the archive on Docker, Kubernetes and systemd
+        run: |
+          archive="out/release/touchmark-${GITHUB_REF_NAME#v}-linux-x64.tar.gz"
+          sudo --preserve-env env "PATH=$PATH" "RELEASE_ARCHIVE=$archive" npx -y pnpm test:deploy
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: deploy-logs
+          path: out/deploy
+
   draft:
-    needs: [test, audit, build]
+    needs: [test, audit, build, deploy]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

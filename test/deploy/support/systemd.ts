@@ -1,0 +1,38 @@
+/** Services on a host of the kind `server`. */
+import type { Founder } from "./consortium.ts";
+import { guideCommand } from "./guides.ts";
+import type { Host } from "./host.ts";
+
+const CONFIG_FILE = "/var/lib/touchmark/config/config.toml";
+
+/** Step 4 of docs/guide/validator.md. */
+export async function installNode(host: Host, { shell }: Founder): Promise<void> {
+  await host.root.start("journal", "journalctl --follow --lines all");
+  await shell.run(guideCommand("docs/guide/validator.md", "node service install"));
+}
+
+/** Waits until the chain advances and the host's validator votes. */
+export async function untilVoting({ root }: Host): Promise<void> {
+  await root.until("curl --silent --show-error --fail-with-body http://127.0.0.1:7703/consensus");
+}
+
+/** Adds one section of settings to the node's config.toml, which may have that section already. */
+export async function addNodeSettings({ root }: Host, section: string): Promise<void> {
+  const [heading = ""] = section.split("\n");
+  const lines = (await root.run(`cat ${CONFIG_FILE}`)).split("\n");
+  const at = lines.indexOf(heading);
+  const edited = at < 0 ? [...lines, section] : lines.with(at, section);
+  await root.run(`cat > ${CONFIG_FILE}`, edited.join("\n"));
+}
+
+/** Adds a drop-in, as `systemctl edit` does. */
+export async function overrideUnit({ root }: Host, unit: string, name: string, text: string): Promise<void> {
+  await root.write(`/etc/systemd/system/${unit}.service.d/${name}.conf`, text);
+  await root.run("systemctl daemon-reload");
+}
+
+/** The rating of `systemd-analyze security`, from 0 to 10. */
+export async function exposureOf({ root }: Host, unit: string): Promise<number> {
+  const verdict = await root.run(`systemd-analyze security ${unit} | tail -n 1`);
+  return Number(/\.service: ([\d.]+)/.exec(verdict)?.[1]);
+}
