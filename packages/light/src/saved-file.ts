@@ -70,13 +70,11 @@ async function verifyFromFirstSet<T>(trusted: TrustPoint, file: SavedFile<T>): P
   } catch (error) {
     if (hasCode(error, "TRUST_CONFLICT")) {
       const detail = "its certificates contradict each other";
-      // biome-ignore lint/style/useErrorCause: ClientError takes the cause in its fourth argument
       throw new ClientError("UNPROVEN", file.subject, detail, { cause: error });
     }
     if (!hasCode(error, "SIGNERS_RETIRED")) throw error;
 
     const detail = `it predates epoch ${epoch}, where this client's trust starts, so verify it against the genesis`;
-    // biome-ignore lint/style/useErrorCause: ClientError takes the cause in its fourth argument
     throw new ClientError("SIGNERS_RETIRED", file.subject, detail, { cause: error });
   }
 }

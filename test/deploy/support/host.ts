@@ -21,7 +21,7 @@ const DROPPED_CAPABILITIES = "-sys_boot,-sys_time,-sys_module,-sys_rawio";
 /** The start of a command line. The kernel ends the program that follows when the tests end, however they end. */
 export const UNTIL_TESTS_END = ["setpriv", "--pdeathsig", "KILL"];
 
-export interface Mount {
+interface Mount {
   readonly source: string;
   readonly target: string;
 }

@@ -12,7 +12,6 @@ export async function readWorkbook({ name, source }: FileInput): Promise<readonl
   } catch (cause) {
     if (!(cause instanceof ModelDefect)) throw cause;
     const message = `${name} cannot be read: ${cause.message}`;
-    // biome-ignore lint/style/useErrorCause: InputError takes the cause in its fourth argument
     throw new InputError(message, "Save the sheet as XLSX or CSV.", "USAGE", { cause });
   }
 }
