@@ -190,6 +190,10 @@ test("activating a cloned chip fails, although the ledger records its response",
     "suspected clone",
   );
   await run(`dispute rule --kind seal ${unit} --finding genuine --as arbiter`);
+
+  // The ruling is about the chip. It does not replace the activation, which confirms that the chip is on this unit.
+  expect((await devnet.attempt(`unit seal scan --chip ${chip} --as cy`)).out).toMatch(/^UNVERIFIED/);
+  await run(`unit seal activate ${unit} --chip ${chip} --as ivo`);
   expect(await run(`unit seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 
