@@ -120,7 +120,8 @@ test("the picture shows the chosen colour, and signing out deletes the checkout"
 });
 
 test("a devnet's shop stays closed while the devnet starts, and then opens without a reload", async () => {
-  const page = await visit("/");
+  // Other tests publish designs on this chain, so the planter may not be on the catalogue's first page.
+  const page = await visit("/?q=planter");
   let isReady = false;
   await alterResponses(page, `${serviceUrl((await webDevnet()).actors.devnet)}/status*`, (body) =>
     JSON.stringify({ ...JSON.parse(body), isReady }),

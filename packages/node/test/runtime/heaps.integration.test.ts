@@ -2,14 +2,13 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
-const PROGRAM = fileURLToPath(new URL("./heap-workload.ts", import.meta.url));
+// The peak size of a heap depends on how fast the host marks objects, so this test reads V8's decision instead.
+test("a worker starts a full collection whenever its heap has grown by half", () => {
+  const program = fileURLToPath(new URL("./heap-workload.ts", import.meta.url));
+  const trace = execFileSync(process.execPath, ["--trace-gc-verbose", program], { encoding: "utf8" });
 
-function bytesTaken(...how: readonly string[]): number {
-  return Number(execFileSync(process.execPath, [PROGRAM, ...how], { encoding: "utf8" }));
-}
-
-test("a worker with medium-lived objects uses less than half the memory that it would with V8's defaults", () => {
-  expect(bytesTaken("small")).toBeLessThan(bytesTaken() / 2);
+  const factors = [...trace.matchAll(/\[HeapController\] factor ([\d.]+)/g)].map(([, factor]) => factor);
+  expect(new Set(factors)).toEqual(new Set(["1.5"]));
 });
 
 test("the main thread gets a semi-space of 8 MiB, unless the operator sets another size", () => {
