@@ -49,7 +49,7 @@ async function installNode(founder: Founder): Promise<void> {
   await grantAccess(shell);
   await storeCertificate(site, shell, `${name}-tls`, [`${name}.mint.svc`]);
 
-  await shell.run(guideBlock(GUIDE, "generic acme-home").replaceAll("acme", name));
+  await shell.run(guideBlock(GUIDE, "generic acme-passphrase").replaceAll("acme", name));
   await shell.run(
     `${commandFor(founder, "helm install acme")} --set api.tlsSecret=${name}-tls ${CPU_OVERRIDE}`,
   );

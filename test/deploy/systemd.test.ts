@@ -108,7 +108,7 @@ describe("the local signer's unit", () => {
     await root.run("kill $(cat first.pid); tail --pid $(cat first.pid) --follow /dev/null");
 
     await acme.shell.run(guideCommand(SIGNER_GUIDE, "service install --signer").replace(/ -- .*/, ""));
-    await addNodeSettings(acmeHost, guideBlock(SIGNER_GUIDE, "signer.sock"));
+    await addNodeSettings(acmeHost.root, guideBlock(SIGNER_GUIDE, "signer.sock"));
     await root.run("systemctl start touchmark");
     await expectRunningChain();
 
@@ -151,7 +151,7 @@ describe("nginx", () => {
       "docs/guide/monitoring-and-security.md",
       'trusted-proxies = "127.0.0.1"',
     );
-    await addNodeSettings(acmeHost, proxySettings);
+    await addNodeSettings(acmeHost.root, proxySettings);
     await site.authority.issue(["api.example.com", "id.example.com"], acmeHost.root, "/etc/ssl/touchmark");
     await acmeHost.root.run(`
       cp ${RELEASE}/deploy/nginx.conf /etc/nginx/conf.d/node.conf

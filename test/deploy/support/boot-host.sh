@@ -21,7 +21,7 @@ mount_root() {
 
   cd root
   while IFS=: read -r option source target; do
-    if [ -d "$source" ]; then mkdir -p ".$target"; else touch ".$target"; fi
+    if [ -d "$source" ]; then mkdir -p ".$target"; elif [ ! -e ".$target" ]; then touch ".$target"; fi
     mount --bind -o "$option" "$source" ".$target"
   done <<< "$MOUNTS"
   mount -t tmpfs -o mode=755 tmpfs run
@@ -31,7 +31,8 @@ mount_root() {
 mount_devices() {
   mount -t tmpfs -o mode=755 tmpfs dev
   cp -a /dev/{null,zero,full,random,urandom,tty} dev
-  mkdir dev/pts dev/shm
+  mkdir dev/net dev/pts dev/shm
+  cp -a /dev/net/tun dev/net
   mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
   mount -t tmpfs tmpfs dev/shm
   ln -s pts/ptmx dev/ptmx

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { guideCommand } from "./guides.ts";
 import type { Host } from "./host.ts";
-import type { Shell } from "./shell.ts";
+import type { Shell, Variables } from "./shell.ts";
 import type { Site } from "./site.ts";
 
 const GUIDE = "docs/guide/validator.md";
@@ -21,24 +21,41 @@ interface FounderPlan {
   readonly nodeHost?: string;
   /** Whether the node serves its API over TLS under that name. */
   readonly hasTls?: boolean;
+  /** The validity of its first certificate. */
+  readonly certificateDays?: number;
 }
 
-export interface Founder extends FounderPlan {
-  /** The founder's operator, whose home has passphrase.txt. */
+export interface Member {
+  readonly name: string;
+  /** The member's operator, whose home has passphrase.txt. */
   readonly shell: Shell;
 }
 
-export async function addFounder(host: Host, plan: FounderPlan): Promise<Founder> {
-  const { name, nodeHost = "" } = plan;
+export type Founder = Member & FounderPlan;
+
+export function nodeUrl(nodeHost: string | undefined): string {
+  return `https://${nodeHost}:7702`;
+}
+
+/** Adds a user with the variables that the guides' commands need. */
+export async function addMember(host: Host, name: string, variables: Variables = {}): Promise<Member> {
   const passphrase = `insecure test passphrase of ${name}`;
   const user = await host.addUser(name);
   await user.write("passphrase.txt", passphrase, "600");
 
-  const variables = { ORG: name, ROLES: ROLES[name], LEGAL_ID: `HRB ${name}`, HOST: nodeHost };
-  return {
-    ...plan,
-    shell: user.with({ ...variables, TOUCHMARK_AS: name, TOUCHMARK_PASSPHRASE: passphrase }),
+  const identity = {
+    ORG: name,
+    LEGAL_ID: `HRB ${name}`,
+    TOUCHMARK_AS: name,
+    TOUCHMARK_PASSPHRASE: passphrase,
   };
+  return { name, shell: user.with({ ...identity, ...variables }) };
+}
+
+export async function addFounder(host: Host, plan: FounderPlan): Promise<Founder> {
+  const { name, nodeHost = "" } = plan;
+  const { shell } = await addMember(host, name, { ROLES: ROLES[name], HOST: nodeHost });
+  return { ...plan, shell };
 }
 
 function requestCommand({ nodeHost }: Founder): string {
@@ -46,14 +63,15 @@ function requestCommand({ nodeHost }: Founder): string {
   return nodeHost === undefined ? command.replace("--host $HOST", "--no-validator") : command;
 }
 
-async function join(site: Site, { shell, nodeHost, hasTls }: Founder, fingerprint: string): Promise<void> {
+async function join(site: Site, founder: Founder, fingerprint: string): Promise<void> {
+  const { shell, nodeHost, hasTls, certificateDays } = founder;
   const withTls = guideCommand(GUIDE, "setup join mint.network.json --tls-cert");
   if (nodeHost === undefined) {
     await shell.run(
       `${guideCommand(GUIDE, "setup join mint.network.json --node")} --fingerprint ${fingerprint}`,
     );
   } else if (hasTls) {
-    await site.authority.issue([nodeHost], shell);
+    await site.authority.issue([nodeHost], shell, ".", certificateDays);
     await shell.run(`${withTls} --fingerprint ${fingerprint}`);
   } else {
     await shell.run(`${withTls.replace(/ --tls-.*/, "")} --fingerprint ${fingerprint}`);
@@ -61,7 +79,11 @@ async function join(site: Site, { shell, nodeHost, hasTls }: Founder, fingerprin
 }
 
 /** Steps 1 to 3, which start no node. A founder without a node needs the variable NODE. Returns the chain id. */
-export async function foundNetwork(site: Site, founders: readonly [Founder, ...Founder[]]): Promise<string> {
+export async function foundNetwork(
+  site: Site,
+  founders: readonly [Founder, ...Founder[]],
+  combineFlags = "",
+): Promise<string> {
   const [{ shell: combiner }] = founders;
   for (const founder of founders) {
     const file = `${founder.name}.request.json`;
@@ -70,7 +92,7 @@ export async function foundNetwork(site: Site, founders: readonly [Founder, ...F
   }
 
   const hasEveryOffice = founders.length === Object.keys(ROLES).length;
-  const combine = guideCommand(GUIDE, "setup combine");
+  const combine = `${guideCommand(GUIDE, "setup combine")} ${combineFlags}`;
   const report = await combiner.run(hasEveryOffice ? combine : `${combine} --allow-incomplete`);
   const field = (name: string) => new RegExp(`^${name} +(.+)`, "m").exec(report)?.[1] ?? "";
 

@@ -1,9 +1,10 @@
 /** Everything that needs the internet. The results are cached, because the test hosts have no route out. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
+import { ROOT } from "./guides.ts";
 
 /** Not in the temporary directory, which may be in memory. */
 export const WORK_DIRECTORY = process.env["DEPLOY_TEST_DIRECTORY"] ?? "/var/tmp/touchmark-deploy";
@@ -17,6 +18,7 @@ const PACKAGES = {
   mmdebstrap: ["mmdebstrap", "debian-archive-keyring"],
   skopeo: ["skopeo"],
   ip: ["iproute2"],
+  cc: ["gcc", "libc6-dev"],
 };
 
 const KUBERNETES_PACKAGES = [
@@ -51,7 +53,7 @@ const ENGINE_PACKAGES = [
   "iptables",
   "tini",
 ];
-const SERVER_PACKAGES = ["dbus", "nginx", "prometheus", "softhsm2", "systemd"];
+const SERVER_PACKAGES = ["dbus", "nginx", "postgresql", "prometheus", "softhsm2", "systemd"];
 
 /** A package source without a network, with the packages that deploy/Dockerfile installs and their dependencies. */
 const PACKAGE_SOURCE_SCRIPT = `
@@ -66,7 +68,7 @@ const ROOTS = {
   /** Debian 12 with systemd. */
   server: [
     `--include=${[...COMMON_PACKAGES, ...SERVER_PACKAGES]}`,
-    '--customize-hook=chroot "$1" systemctl disable nginx prometheus',
+    '--customize-hook=chroot "$1" systemctl disable nginx postgresql prometheus',
     "bookworm",
   ],
   /** Debian 13, because the Docker of Debian 12 has no buildx. */
@@ -136,11 +138,40 @@ export function rootFileSystem(name: RootName): Promise<string> {
   );
 }
 
-/** A conda environment with the programs of a Kubernetes cluster. */
-export function kubernetesPrograms(): Promise<string> {
-  return cached("kubernetes", KUBERNETES_PACKAGES, (path) =>
-    runOutside("micromamba", ["create", "-q", "-y", "-p", path, "-c", "conda-forge", ...KUBERNETES_PACKAGES]),
+function condaEnvironment(name: string, packages: readonly string[]): Promise<string> {
+  return cached(name, packages, (path) =>
+    runOutside("micromamba", ["create", "-q", "-y", "-p", path, "-c", "conda-forge", ...packages]),
   );
+}
+
+export function kubernetesPrograms(): Promise<string> {
+  return condaEnvironment("kubernetes", KUBERNETES_PACKAGES);
+}
+
+/** Debian has no S3 server. */
+export function seaweedPrograms(): Promise<string> {
+  return condaEnvironment("seaweed", ["seaweedfs=4.18"]);
+}
+
+/** The program is static, so that it runs on every host. */
+export function compiledProgram(source: string): Promise<string> {
+  return cached(basename(source, ".c"), readFileSync(source, "utf8"), (path) =>
+    runOutside("cc", ["-std=c23", "-O2", "-static", "-o", path, source]),
+  );
+}
+
+/** Builds the archive of a recorded release from the Git history, as docs/guide/install.md describes. */
+export function recordedArchive(version: string, commit: string): Promise<string> {
+  return cached(`touchmark-${version}`, commit, async (path) => {
+    const source = `${path}.source`;
+    rmSync(source, { recursive: true, force: true });
+    await runOutside("git", ["clone", "--quiet", "--no-checkout", ROOT, source]);
+    await runOutside("git", ["switch", "--quiet", "--detach", commit], source);
+    await runOutside("npx", ["-y", "pnpm", "release"], source);
+
+    renameSync(join(source, `out/release/touchmark-${version}-linux-x64.tar.gz`), path);
+    rmSync(source, { recursive: true });
+  });
 }
 
 /** A file for `docker load`. Fails if the registry cannot be reached. */

@@ -1,9 +1,9 @@
 /** A Kubernetes cluster of one node, on a host of the kind `engine`. Nothing in it enforces NetworkPolicy. */
-import { inject } from "vitest";
 import { buildImage, startDocker } from "./docker.ts";
 import { kubernetesPrograms } from "./downloads.ts";
 import type { Host } from "./host.ts";
 import { PAUSE_IMAGE } from "./images.ts";
+import { installLinkDelay } from "./link-delay.ts";
 import { OPEN_FILES } from "./overrides.ts";
 import type { Shell } from "./shell.ts";
 import { CA_FILE, RELEASE, type Site } from "./site.ts";
@@ -39,6 +39,7 @@ restrict_oom_score_adj = true
 disable_apparmor = true
 disable_hugetlb_controller = true`;
 
+const POD_NETWORK_FILE = "/etc/cni/net.d/pods.conflist";
 const POD_NETWORK = {
   cniVersion: "1.0.0",
   name: "pods",
@@ -48,6 +49,7 @@ const POD_NETWORK = {
       bridge: "cni0",
       isGateway: true,
       hairpinMode: true,
+      ipMasq: true,
       ipam: { type: "host-local", subnet: POD_SUBNET, routes: [{ dst: "0.0.0.0/0" }] },
     },
   ],
@@ -137,18 +139,25 @@ async function startControlPlane(site: Site, { address, name }: Host, admin: She
   await admin.start("kube-scheduler", `kube-scheduler ${flags}`);
 }
 
+/** Builds the image of the installed release, and gives it to the cluster, as a push to the registry would. */
+export async function publishImage(host: Host): Promise<void> {
+  await buildImage(host);
+  await host.root.run(`
+    image=${REPOSITORY}:$(readlink ${RELEASE} | cut --delimiter - --fields 2-)
+    docker tag touchmark $image
+    docker save $image | ${CTR} images import -`);
+}
+
 async function startNode(host: Host, admin: Shell): Promise<void> {
   await admin.write("containerd.toml", CONTAINERD_CONFIG);
-  await admin.write("/etc/cni/net.d/pods.conflist", JSON.stringify(POD_NETWORK));
+  await admin.write(POD_NETWORK_FILE, JSON.stringify(POD_NETWORK));
   await admin.write("kubelet.json", JSON.stringify(kubeletConfig(host)));
   await admin.run("sysctl --write net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1");
 
   await admin.start("containerd", "containerd --config containerd.toml");
   await admin.until(`${CTR} version`);
-  const image = `${REPOSITORY}:${inject("release").version}`;
-  await admin.run(
-    `docker tag touchmark ${image}; docker save ${image} ${PAUSE_IMAGE} | ${CTR} images import -`,
-  );
+  await admin.run(`docker save ${PAUSE_IMAGE} | ${CTR} images import -`);
+  await publishImage(host);
 
   await admin.start(
     "kubelet",
@@ -187,7 +196,6 @@ export async function startCluster(site: Site, host: Host): Promise<void> {
 
   // Docker only builds the image. Its firewall rules would drop the pods' packets.
   await startDocker(host, [PAUSE_IMAGE], "--iptables=false");
-  await buildImage(host);
 
   await startControlPlane(site, host, admin);
   await startNode(host, admin);
@@ -214,6 +222,32 @@ export async function grantAccess(user: Shell): Promise<void> {
     mkdir .kube
     sudo install -o $USER -m 600 ${KUBECONFIG} .kube/config
     ln -s ${RELEASE}/deploy .`);
+}
+
+/** Adds a network plug-in that delays the packets of each new pod. */
+export async function delayPods(host: Host): Promise<void> {
+  const plugin = `#!/bin/sh -e
+    request=$(cat)
+    case $CNI_COMMAND in
+      VERSION) echo '{"cniVersion": "1.0.0", "supportedVersions": ["1.0.0"]}' ;;
+      ADD) nsenter --net="$CNI_NETNS" ${await installLinkDelay(host)} >&2; echo "$request" | jq .prevResult ;;
+    esac`;
+  await host.root.write("/usr/lib/cni/delay", plugin, "755");
+
+  const plugins = [...POD_NETWORK.plugins, { type: "delay" }];
+  await host.root.run(`cat > ${POD_NETWORK_FILE}`, JSON.stringify({ ...POD_NETWORK, plugins }));
+}
+
+/** Does the work of a load balancer's controller: the site reaches the Services at the address. */
+export async function assignAddress(
+  user: Shell,
+  services: readonly string[],
+  address: string,
+): Promise<void> {
+  const status = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: address }] } } });
+  await user.run(`
+    sudo ip address replace ${address}/32 dev eth0
+    kubectl patch service ${services.join(" ")} --subresource status --patch '${status}'`);
 }
 
 /** Gives an imported image a second tag, as a push to the registry would. */

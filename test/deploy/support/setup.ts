@@ -9,7 +9,7 @@ import { BASE_IMAGE } from "./images.ts";
 import { removeLeftovers } from "./leftovers.ts";
 import { CPU_REQUEST, OPEN_FILES } from "./overrides.ts";
 
-interface Release {
+export interface Release {
   readonly archive: string;
   readonly version: string;
 }

@@ -8,22 +8,27 @@ import { CACHE, runOutside, WORK_DIRECTORY } from "./downloads.ts";
 import { guideBlock, ROOT } from "./guides.ts";
 import { Host, type HostKind, UNTIL_TESTS_END } from "./host.ts";
 import { ownedName } from "./leftovers.ts";
+import type { Release } from "./setup.ts";
 
 /** The certificate of the site's authority, on every host. */
 export const CA_FILE = "/etc/ssl/site-ca.pem";
 /** The installed release, on every host. */
 export const RELEASE = "/opt/touchmark";
-const ARCHIVE_DIRECTORY = "/mnt";
+/** The release archives, on every host. */
+export const ARCHIVE_DIRECTORY = "/mnt";
 const SUBNET = "10.99.0";
 
 /** Hosts on one switch, with common names and a certificate authority. Nothing connects the switch to other networks. */
 export class Site {
   readonly authority: CertificateAuthority;
+  /** The release that a new host installs. Every host also has the archive of the release under test. */
+  release: Release = inject("release");
   private readonly directory: string;
   private readonly logDirectory: string;
   /** Holds the switch's network namespace. */
   private readonly switch: ChildProcess;
   private readonly hosts: Host[] = [];
+  private addresses = 0;
 
   private constructor(
     name: string,
@@ -57,11 +62,20 @@ export class Site {
     return site;
   }
 
+  /** Reserves an address, to which every host resolves the names. */
+  addAddress(names: readonly string[]): string {
+    const address = `${SUBNET}.${++this.addresses}`;
+    appendFileSync(join(this.directory, "hosts"), `${[address, ...names].join(" ")}\n`);
+    return address;
+  }
+
   /** Boots a host, and installs the release on it. Every host resolves its name and its aliases. */
   async addHost(name: string, kind: HostKind, aliases: readonly string[] = []): Promise<Host> {
-    const { archive, version } = inject("release");
-    const address = `${SUBNET}.${this.hosts.length + 1}`;
-    appendFileSync(join(this.directory, "hosts"), `${[address, name, ...aliases].join(" ")}\n`);
+    const address = this.addAddress([name, ...aliases]);
+    const archives = [this.release, inject("release")].map(({ archive, version }) => ({
+      source: archive,
+      target: `${ARCHIVE_DIRECTORY}/touchmark-${version}-linux-x64.tar.gz`,
+    }));
 
     const host = await Host.boot({
       name,
@@ -73,11 +87,11 @@ export class Site {
         { source: join(this.directory, "hosts"), target: "/etc/hosts" },
         { source: this.authority.certificateFile, target: CA_FILE },
         { source: CACHE, target: CACHE },
-        { source: archive, target: `${ARCHIVE_DIRECTORY}/touchmark-${version}-linux-x64.tar.gz` },
+        ...archives,
       ],
       variables: {
         PATH: "/usr/local/bin:/usr/sbin:/usr/bin",
-        VERSION: version,
+        VERSION: this.release.version,
         CURL_CA_BUNDLE: CA_FILE,
         NODE_EXTRA_CA_CERTS: CA_FILE,
       },

@@ -1,12 +1,13 @@
 /** Services on a host of the kind `server`. */
-import type { Founder } from "./consortium.ts";
+import type { Member } from "./consortium.ts";
 import { guideCommand } from "./guides.ts";
 import type { Host } from "./host.ts";
+import type { Shell } from "./shell.ts";
 
-const CONFIG_FILE = "/var/lib/touchmark/config/config.toml";
+export const NODE_HOME = "/var/lib/touchmark";
 
 /** Step 4 of docs/guide/validator.md. */
-export async function installNode(host: Host, { shell }: Founder): Promise<void> {
+export async function installNode(host: Host, { shell }: Member): Promise<void> {
   await host.root.start("journal", "journalctl --follow --lines all");
   await shell.run(guideCommand("docs/guide/validator.md", "node service install"));
 }
@@ -17,12 +18,13 @@ export async function untilVoting({ root }: Host): Promise<void> {
 }
 
 /** Adds one section of settings to the node's config.toml, which may have that section already. */
-export async function addNodeSettings({ root }: Host, section: string): Promise<void> {
+export async function addNodeSettings(shell: Shell, section: string, home = NODE_HOME): Promise<void> {
+  const file = `${home}/config/config.toml`;
   const [heading = ""] = section.split("\n");
-  const lines = (await root.run(`cat ${CONFIG_FILE}`)).split("\n");
+  const lines = (await shell.run(`cat ${file}`)).split("\n");
   const at = lines.indexOf(heading);
   const edited = at < 0 ? [...lines, section] : lines.with(at, section);
-  await root.run(`cat > ${CONFIG_FILE}`, edited.join("\n"));
+  await shell.run(`cat > ${file}`, `${edited.join("\n")}\n`);
 }
 
 /** Adds a drop-in, as `systemctl edit` does. */
