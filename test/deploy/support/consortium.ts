@@ -103,6 +103,11 @@ export async function foundNetwork(
   return field("chainId");
 }
 
+/** `--yes` does not accept terms that another party sets. Returns the flag that the error asks for. */
+export function termsFlagIn(error: string): string | undefined {
+  return /--accept-terms [0-9a-f]{64}/.exec(error)?.[0];
+}
+
 /** Step 6, after which acme can mint. */
 export async function attestReserves({ shell }: Founder): Promise<void> {
   await shell.write("reserves.pdf", "The bank's statement");

@@ -1,5 +1,12 @@
 /** The first day of the network `mint`: steps 6 to 8 of docs/guide/validator.md, and the files that a buyer keeps. */
-import { attestReserves, type Founder, GENESIS_FILE, type Member, nodeUrl } from "./consortium.ts";
+import {
+  attestReserves,
+  type Founder,
+  GENESIS_FILE,
+  type Member,
+  nodeUrl,
+  termsFlagIn,
+} from "./consortium.ts";
 import { guideBlock, guideCommand } from "./guides.ts";
 import { nodeHostOf } from "./operators.ts";
 import type { TradePlan } from "./trade.ts";
@@ -27,13 +34,21 @@ export interface FirstDay {
   readonly openOrder: string;
 }
 
-/** Runs a block of the guide, and confirms each of its questions. */
-async function follow({ shell }: Member, text: string): Promise<void> {
-  const confirming = `touchmark() {
-    if command touchmark "$@" --help | grep -e --yes > /dev/null; then set -- "$@" --yes; fi
-    command touchmark "$@"
-  }`;
-  await shell.run(`${confirming}\n${guideBlock(GUIDE, text)}`);
+/** Runs a command as a script must, and accepts all that it would ask a person. */
+async function confirm({ shell }: Member, command: string): Promise<void> {
+  const help = await shell.run(`${command} --help`);
+  const confirmed = help.includes("--yes") ? `${command} --yes` : command;
+  const { status, stderr } = await shell.attempt(confirmed);
+  if (status === 0) return;
+
+  const termsFlag = termsFlagIn(stderr);
+  if (termsFlag === undefined) throw new Error(`${confirmed}\n${stderr}`);
+  await shell.run(`${confirmed} ${termsFlag}`);
+}
+
+/** Runs the guide's block that contains the text. */
+async function follow(member: Member, text: string): Promise<void> {
+  for (const command of guideBlock(GUIDE, text).trim().split("\n")) await confirm(member, command);
 }
 
 async function admitTraders({ acme, bolt, cast, dome, mia, cy }: Participants): Promise<void> {
@@ -104,10 +119,10 @@ export async function liveFirstDay(participants: Participants): Promise<FirstDay
 
   const creation = guideCommand(GUIDE, "order create").replace(" --terms sealed", "");
   const { order } = await cy.shell.json<{ order: string }>(`${creation} --yes --json`);
-  await mia.shell.run(`touchmark order accept ${order} --yes`);
+  await confirm(mia, `touchmark order accept ${order}`);
 
   const { version } = await cy.shell.json<{ version: string }>(
-    `touchmark order show ${order} --json | jq .record.agreement`,
+    `touchmark order show ${order} --json | jq .record.terms`,
   );
   return { openOrder: order, ids: { version, maker: await accountOf(mia), payee: await accountOf(cast) } };
 }

@@ -59,6 +59,7 @@ async function createHome(site: Site, { shell }: Member, sponsor: Founder): Prom
 
   const init = guideCommand(GUIDE, "touchmark node init")
     .replace("KEY@/dns4/follower.example.com", `${peerKey}@/dns4/${sponsor.nodeHost}`)
+    .replace("--insecure-plain-keys", "")
     .replace("--p2p-dial-validators false", "")
     .replace("new.example.com", FOLLOWER_HOST);
   const { key } = await shell.json<{ key: string }>(`${init} --issue-api-key api.key --json`);
@@ -71,7 +72,7 @@ async function createHome(site: Site, { shell }: Member, sponsor: Founder): Prom
   return key;
 }
 
-/** The first voter operates the follower. The result's shell reads from the follower, with its API key. */
+/** The first voter operates the follower. Returns a user who reads from it with its API key. */
 export async function addFollower(
   site: Site,
   host: Host,
@@ -104,11 +105,13 @@ export async function addFollower(
   await installNode(host, reader);
   await host.root.until("curl --silent --show-error --fail-with-body http://127.0.0.1:7703/ready");
 
-  await reader.shell.run(
+  const analyst = await host.addUser("analyst");
+  await operator.shell.send(GENESIS_FILE, analyst, "genesis.json");
+  await analyst.run(
     `touchmark config network add mint --node ${nodeUrl(FOLLOWER_HOST)} --trust genesis.json`,
   );
   return {
-    ...reader,
-    shell: reader.shell.with({ TOUCHMARK_API_KEY: await reader.shell.run("cat api.key") }),
+    name: "analyst",
+    shell: analyst.with({ TOUCHMARK_API_KEY: await reader.shell.run("cat api.key") }),
   };
 }

@@ -3,7 +3,7 @@
  * buyer makes a payment after each. They repeat a command with the same idempotency key until it is acknowledged.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Member } from "./consortium.ts";
+import { type Member, termsFlagIn } from "./consortium.ts";
 import { eventually } from "./shell.ts";
 
 export const ORDER_CENTS = 1_200;
@@ -102,10 +102,13 @@ export class Trade {
     return output;
   }
 
-  private async repeat({ shell }: Member, command: string): Promise<string> {
+  private async repeat(sender: Member, command: string): Promise<string> {
     for (let attempts = 1; ; attempts++) {
-      const { status, stdout, stderr } = await shell.attempt(command);
+      const { status, stdout, stderr } = await sender.shell.attempt(command);
       if (status === 0) return stdout;
+
+      const termsFlag = termsFlagIn(stderr);
+      if (termsFlag !== undefined) return await this.repeat(sender, `${command} ${termsFlag}`);
       if (attempts === ATTEMPTS_MAX) throw new Error(`${command}\n${stderr}`);
 
       this.observation.errors.add(/"error":"(\w+)"/.exec(stderr)?.[1] ?? `exit ${status}`);

@@ -38,8 +38,10 @@ import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../me
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
 import { listenAddress } from "../p2p/addresses.ts";
+import { TOPICS } from "../p2p/gossip.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
+import { PEER_FAULTS } from "../p2p/peer-score.ts";
 import { REJECTION_FIXES } from "../p2p/transport.ts";
 import { NodeError } from "../runtime/errors.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
@@ -163,6 +165,7 @@ async function openStorage(
     writeHomeVersion(paths.home, LEDGER_VERSION);
   }
   const metrics = new NodeMetrics();
+  metrics.startAtZero(PEER_FAULTS, TOPICS);
   lifecycle.add(logDamage(paths.data, log, metrics));
   executor.onFault = (report) => logFault(report, log, metrics);
   // N-371: the end of a ledger version is no fault. The caller switches programs or reports it.

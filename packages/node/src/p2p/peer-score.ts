@@ -23,6 +23,7 @@ const WEIGHTS = {
   FLOOD: 5,
 } as const;
 export type PeerFault = keyof typeof WEIGHTS;
+export const PEER_FAULTS: readonly string[] = Object.keys(WEIGHTS);
 
 const BAN_THRESHOLD = 100;
 /** The time in which a score decays from the threshold to zero. */

@@ -40,6 +40,8 @@ interface ClockSample {
   readonly lanes: readonly { readonly key: Uint8Array; readonly offset: number }[];
 }
 
+const GOSSIP_RESULTS = ["accept", "ignore", "reject"] as const;
+
 const NANOS_PER_SECOND = 1e9;
 const NANOS_PER_MS = 1e6;
 const MICROS_PER_SECOND = 1e6;
@@ -159,6 +161,20 @@ export class NodeMetrics {
     this.metrics.sampledCounter("work_total", "Signatures, synced writes and thread messages", workTotals);
   }
 
+  /** Prometheus computes no increase for the first sample of a series, so it would miss the first of each event. */
+  startAtZero(faults: readonly string[], topics: readonly string[]): void {
+    // The other codes are too many to list, and a faulty peer repeats them.
+    this.rejections.inc({ code: "BAD_SIGNATURE" }, 0);
+
+    for (const fault of faults) {
+      this.faults.inc({ fault }, 0);
+      this.bans.inc({ reason: fault }, 0);
+    }
+    for (const topic of topics) {
+      for (const result of GOSSIP_RESULTS) this.gossipMessages.inc({ topic, result }, 0);
+    }
+  }
+
   messagesSent(kind: string, count: number): void {
     this.sent.set(kind, (this.sent.get(kind) ?? 0) + count);
   }
@@ -246,7 +262,7 @@ export class NodeMetrics {
     this.outbox.set(outboxSize);
   }
 
-  gossipMessage(topic: string, result: "accept" | "ignore" | "reject"): void {
+  gossipMessage(topic: string, result: (typeof GOSSIP_RESULTS)[number]): void {
     this.gossipMessages.inc({ topic, result });
   }
 

@@ -15,10 +15,6 @@ import { HostMonitor } from "../../src/admin/host-monitor.ts";
 /** The series that a healthy node without TLS, peers, a history or a scheduled upgrade does not have. */
 export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
   const node = new NodeMetrics();
-  node.messageRejected("MALFORMED");
-  node.peerFault("CHUNK");
-  node.bansChanged(1, "CHUNK");
-  node.gossipMessage("blocks", "accept");
   node.updateVersions(
     beforeUpgrade,
     () => true,
@@ -41,8 +37,7 @@ export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
   const host = new HostMonitor({ home: { paths, config, tls }, failure: undefined }, log);
   await host.disks.update();
   const files = new Metrics();
-  const { corrupt, transferred } = new FileTelemetry(files, () => undefined);
-  corrupt.inc({ source: "peer" });
+  const { transferred } = new FileTelemetry(files, () => undefined);
   transferred.inc({ kind: "sent" });
   return (await node.toText()) + (await host.renderMetrics()) + (await files.toText());
 }

@@ -25,6 +25,9 @@ export class FileTelemetry {
     this.corrupt = metrics.counter("file_corrupt_total", "Copies that differed from their digest", [
       "source",
     ]);
+    // Prometheus computes no increase for the first sample of a series, so it would miss the first corrupt copy.
+    for (const source of ["store", "peer"]) this.corrupt.inc({ source }, 0);
+
     this.errors = metrics.counter("file_store_errors_total", "Failed operations of the file store");
     metrics.sampledGauge("files_stored", "Files in the store", () => this.totals.files);
     metrics.sampledGauge(
