@@ -1,6 +1,6 @@
 /** A company's clerk and its approver Ben together try to give away its money. */
 
-import { DAY, must } from "@touchmark/core";
+import { DAY, MINUTE, must } from "@touchmark/core";
 import { BPS, type Named } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
@@ -120,6 +120,8 @@ class CarriedDeal extends Deal {
 
 describe("an agreement about an order", () => {
   const CANCEL = { kind: "cancel" };
+  /** A tenth of the price of both units. */
+  const PENALTY_MAX = 20_000;
 
   /** The operation with which `name` agrees. The other side proposes first if this one approves. */
   function agreeOp(deal: Deal, name: "Cy" | "Mia", kind: "order.propose" | "order.approve", proposal: Named) {
@@ -194,6 +196,48 @@ describe("an agreement about an order", () => {
       expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.amendment(changes)), cost);
     });
 
+    test.each([
+      ["counts that unit's share of an unchanged inspection fee", 1_000, 500],
+      ["counts nothing if the inspection fee falls by that unit's share", 500, 0],
+    ])("I-21 a buyer that drops a unit %s", (_, inspectionFee, cost) => {
+      const deal = new Deal({ requiresInspection: true, inspectionFee: 1_000 });
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.amendment({ quantity: 1, inspectionFee })), cost);
+    });
+
+    test("I-21 a buyer that drops a unit does not count a fee that the inspector has already earned", () => {
+      const deal = new Deal({ requiresInspection: true, inspectionFee: 1_000 });
+      deal.ledger.plant(orders, deal.id, { ...deal.order(deal.id), inspectionEarned: amount(1_000) });
+
+      expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.amendment({ quantity: 1 })), 0);
+    });
+
+    test("I-21 a maker that backdates an order whose units the buyer holds counts the penalty and the bond", () => {
+      const deal = new Deal().make().handOver();
+      const backdated = deal.amendment({ dueAt: deal.ledger.now - 30n * DAY, lateMax: 30n * DAY + MINUTE });
+
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, backdated), PENALTY_MAX + BOND);
+    });
+
+    test.each([
+      ["the highest penalty for an earlier due date", -DAY, 0n, {}, PENALTY_MAX],
+      ["the bond for an earlier final deadline", 0n, -DAY, {}, BOND],
+      ["the highest penalty although no time is left to be late", -DAY, -8n * DAY, {}, PENALTY_MAX + BOND],
+      ["both although the price rises", -DAY, -DAY, { unitPrice: 2 * UNIT_PRICE }, PENALTY_MAX + BOND],
+      ["the penalty of only the remaining units", -DAY, 0n, { quantity: 1 }, PENALTY_MAX / 2],
+      ["nothing for later dates", DAY, DAY, {}, 0],
+    ])("I-21 a maker counts %s", (_, dueShift, deadlineShift, changes, cost) => {
+      const deal = new Deal();
+      const { dueAt, lateMax } = deal.order(deal.id).terms;
+      const dates = { dueAt: dueAt + dueShift, lateMax: lateMax + deadlineShift - dueShift };
+
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, deal.amendment({ ...dates, ...changes })), cost);
+    });
+
+    test("I-21 a maker counts nothing for earlier dates if the order has no penalty and no bond", () => {
+      const deal = new Deal({ bond: ARBITER_FEE, lateBpsPerDay: 0 });
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, deal.amendment({ dueAt: deal.after(DAY) })), 0);
+    });
+
     test("I-21 a maker counts a lower price", () => {
       const deal = new Deal();
       expectCost(
@@ -252,7 +296,7 @@ describe("an order of two units with an early-bid bonus", () => {
 
   test("I-21 a buyer that drops a unit counts that unit's bonus, which it still pays", () => {
     const { it, order, terms, bonusOfOne } = awarded();
-    const proposal = { kind: "amend", terms: { ...terms, quantity: 1 } };
+    const proposal = { kind: "amend", terms: { ...terms, quantity: 1, inspectionFee: 0 } };
 
     expectCost(it, "Cy", { kind: "order.propose", order, proposal }, bonusOfOne);
   });

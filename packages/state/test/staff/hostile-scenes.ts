@@ -174,6 +174,13 @@ const ORDERS: Scenes = {
     return scene(deal, "Cy", { kind: "order.dispute", order: deal.id, digest: digestOf("nothing") });
   },
 
+  "the maker agrees to backdate an order whose units the buyer holds": () => {
+    const deal = new Deal().make().handOver();
+    const backdated = deal.amendment({ dueAt: deal.ledger.now - 30n * DAY, lateMax: 31n * DAY });
+    deal.mustSend("Cy", deal.op("order.propose", backdated));
+    return scene(deal, "Mia", deal.op("order.approve", backdated));
+  },
+
   "the maker takes back a unit that the buyer would pay for": () => {
     const world = deliveredOrder();
     const handover = { unit: world.id("b1"), what: "custody" };

@@ -156,8 +156,9 @@ export function credit(ctx: Context, account: Id<"acct">, currency: string, amou
   if (amount === 0) return;
   const key = { account, currency };
   const balance = balanceAt(ctx, key);
-  // I-12: a closed account has no free money, so free money saves reading the participant. Held money proves
-  // nothing, because ledger version 1 could withhold royalties in a closed account's name.
+  // I-12: an account closes without free money, so free money saves reading the participant. Held money proves
+  // nothing, because ledger version 1 could withhold royalties in a closed account's name. If that version also
+  // paid the account, it still accepts payments in that currency.
   if (balance.free === 0) requireNotClosed(ctx, account);
   putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { designs } from "../../../src/records/designs.ts";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";
-import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
+import { plantParticipant, plantRole, plantSameLegalEntity } from "../certification/world.ts";
 import { D1 } from "../orders/order-fixture.ts";
 import { TestChip } from "./chips.ts";
 import { clearOp, reportCloneOp, reportOp, SealFixture } from "./seal-fixture.ts";
@@ -175,6 +175,12 @@ describe("orders with suspect seals", () => {
   });
 });
 
+function plantOwners(fixture: SealFixture, ofDesign: string, ofParent: string): void {
+  fixture.plantDesign(ofDesign);
+  const parent = { owner: fixture.ledger.id(ofParent), head: D1, seq: 1, current: 1, offer: undefined };
+  fixture.ledger.plant(designs, toId("dsgn", D1), parent);
+}
+
 describe("a replacement for an activated seal, during an order that Ivo inspects", () => {
   /** The ordered design is derived from Ada's. Returns a function that tries to activate the new seal. */
   function replaceSeal(fixture: SealFixture) {
@@ -183,12 +189,6 @@ describe("a replacement for an activated seal, during an order that Ivo inspects
     const next = fixture.provision(chip);
     fixture.mustSend("Mia", { kind: "seal.retire", seal }, fixture.bindOp(chip, next, unit));
     return (by: string) => fixture.prove(chip, next, { by, purpose: { kind: "activate" } });
-  }
-
-  function plantOwners(fixture: SealFixture, ofDesign: string, ofParent: string): void {
-    fixture.plantDesign(ofDesign);
-    const parent = { owner: fixture.ledger.id(ofParent), head: D1, seq: 1, current: 1, offer: undefined };
-    fixture.ledger.plant(designs, toId("dsgn", D1), parent);
   }
 
   test.each([
@@ -217,6 +217,30 @@ describe("a replacement for an activated seal, during an order that Ivo inspects
     const activate = replaceSeal(fixture);
 
     expect(["Cert", "Ivo"].map(activate)).toEqual(["NOT_YOURS", "ok"]);
+  });
+});
+
+describe("a replacement that a later owner has bound", () => {
+  test("SE-3 cannot be activated by a maker that is a certifier", () => {
+    const fixture = new SealFixture();
+    const code = fixture.activateLater(() => plantRole(fixture.ledger, "Mia", "certifier"), "Mia");
+
+    expect(code).toBe("NOT_INDEPENDENT");
+  });
+
+  test("SE-3 cannot be activated by a certifier of the maker's legal entity", () => {
+    const fixture = new SealFixture();
+    const code = fixture.activateLater(() => plantSameLegalEntity(fixture.ledger, "Cert", "Mia"));
+
+    expect(code).toBe("NOT_INDEPENDENT");
+  });
+
+  test("SE-3 can be activated by a maker that is a certifier and owns every design that earns a royalty", () => {
+    const fixture = new SealFixture();
+    plantOwners(fixture, "Mia", "Mia");
+    const code = fixture.activateLater(() => plantRole(fixture.ledger, "Mia", "certifier"), "Mia");
+
+    expect(code).toBe("ok");
   });
 });
 

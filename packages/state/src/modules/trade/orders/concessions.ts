@@ -1,7 +1,7 @@
 /** I-21: what the buyer or the maker gives up by a proposal or a return. It counts against the limits of staff. */
 
 import { type Amount, bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import type { Context } from "@touchmark/engine";
+import { bpsOf, type Context, multiplyAmount } from "@touchmark/engine";
 import {
   type Amendment,
   type Order,
@@ -14,7 +14,7 @@ import type { Side } from "../../../shared/reputation/records.ts";
 import { advanceShortfall } from "./financing.ts";
 import { hasDefaulted } from "./lifecycle.ts";
 import { outcomeWithoutRuling, PAY_IN_FULL, pendingOutcome, settlementOf } from "./outcome.ts";
-import { escrowTotal, orderTotal, shareOfDelivery } from "./terms.ts";
+import { escrowTotal, finalDeadline, orderTotal, shareOfDelivery } from "./terms.ts";
 
 /** One side's money under an outcome. The two amounts never offset each other, because one can be a mere invoice. */
 interface Position {
@@ -34,8 +34,20 @@ export function countConcession(
   const count = (amount: number) => ctx.countOutflow(ctx.acting, terms.currency, amount);
 
   if (proposal.kind === "amend") {
-    const bonus = ctx.get(orderBonuses, id)?.amount;
-    count(side === "buyer" ? surcharge(terms, proposal.terms, bonus) : discount(terms, proposal.terms));
+    const change = proposal.terms;
+    if (side === "buyer") {
+      count(surcharge(order, change, ctx.get(orderBonuses, id)?.amount));
+      return;
+    }
+
+    // A higher price offsets nothing, because the maker may miss the earlier dates and never earn it.
+    count(discount(terms, change));
+    if (change.dueAt < terms.dueAt) count(highestPenalty(terms, change));
+
+    // A maker that has not shipped by the final deadline forfeits its bond, and owes its advance.
+    if (finalDeadline(change) < finalDeadline(terms)) {
+      count(positionOf(ctx, id, order, "maker", pendingOutcome(order)).pays);
+    }
     return;
   }
 
@@ -102,10 +114,11 @@ function withAgreedUnits(alternative: Ruling, agreed: Ruling): Ruling {
 }
 
 /** How much more the buyer pays for the remaining units and their inspection. */
-function surcharge(before: Terms, change: Amendment, bonus: Amount | undefined): number {
+function surcharge(order: Order, change: Amendment, bonus: Amount | undefined): number {
+  const { terms: before, inspectionEarned } = order;
   const { quantity, unitPrice } = change;
 
-  // The whole bonus and the whole shipping price now fall on the remaining units.
+  // The whole bonus, shipping price and inspection fee now fall on the remaining units.
   const formerShare = (amount: Amount) =>
     shareOfDelivery(amount, before, Math.min(quantity, before.quantity), 0);
   const bonusRise = bonus === undefined ? 0 : bonus - formerShare(bonus);
@@ -113,7 +126,9 @@ function surcharge(before: Terms, change: Amendment, bonus: Amount | undefined):
 
   const priceRise =
     orderTotal({ ...before, quantity, unitPrice }) - orderTotal({ ...before, quantity, charges });
-  const feeRise = change.inspectionFee - before.inspectionFee;
+
+  // An amendment cannot take back what the inspector has already earned.
+  const feeRise = change.inspectionFee - Math.max(formerShare(before.inspectionFee), inspectionEarned);
 
   // A larger escrow counts when it is debited.
   const escrowRise = escrowTotal({ ...before, ...change }) - escrowTotal(before);
@@ -123,4 +138,13 @@ function surcharge(before: Terms, change: Amendment, bonus: Amount | undefined):
 function discount(before: Terms, { unitPrice, quantity }: Amendment): number {
   // An amendment that raises the quantity is refused later.
   return (before.unitPrice - unitPrice) * Math.min(quantity, before.quantity);
+}
+
+/** Uses the cap, and not the penalty at the final deadline, because staff can postpone that deadline at no cost. */
+function highestPenalty(before: Terms, change: Amendment): number {
+  if (before.lateBpsPerDay === 0) return 0;
+
+  // A rise in the price covers its own penalty.
+  const unitPrice = change.unitPrice < before.unitPrice ? change.unitPrice : before.unitPrice;
+  return bpsOf(multiplyAmount(unitPrice, Math.min(change.quantity, before.quantity)), before.lateCapBps);
 }
