@@ -1,8 +1,15 @@
 /** Members keep the certificates of a channel's last blocks to themselves, or sign with a replaced validator set. */
 import { Api, type OpOf, op } from "@touchmark/client";
 import { defaultParams } from "@touchmark/consensus";
-import { Amount, DAY, must } from "@touchmark/core";
-import { balances, channelLink, channelPools, proveEntry, SINGLETON_KEY } from "@touchmark/state";
+import { Amount, DAY, HOUR, MINUTE, must } from "@touchmark/core";
+import {
+  balances,
+  channelLink,
+  channelPools,
+  proveEntry,
+  SINGLETON_KEY,
+  sentTransfers,
+} from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { claimChannelPool, depositToChannel, linkClients } from "@touchmark/tasks/channels";
 import { type RelayChain, Relayer, type RelaySource } from "@touchmark/tasks/internal/channels";
@@ -13,7 +20,7 @@ import {
   claimOp,
   receiveOp,
 } from "../../support/channels/cross-chain-ops.ts";
-import { entryOf, ForgedState } from "../../support/channels/forged-state.ts";
+import { entryOf, ForgedState, pendingEntry } from "../../support/channels/forged-state.ts";
 import {
   FOUR_MEMBERS,
   START_BALANCE,
@@ -218,6 +225,84 @@ describe("two of four members that withhold their last votes, in which one pays 
   test("H-19 get the withdrawal once it is final for the others", () => {
     expect(attack(WINDOW)).toEqual({ isReleased: true, gains: [-MOVED, MOVED, 0, 0] });
   });
+});
+
+describe("founders that forge a withdrawal's first proof, and then admit members", () => {
+  const MOVED = 900_000;
+
+  function admitAndDeposit(supply: TestChannel): void {
+    for (const name of ["cast", "dyna"]) supply.addMember(name);
+    supply.anchor();
+    for (const name of ["cast", "dyna"]) supply.deliverDeposit(supply.deposit(name, 50_000));
+    supply.deliverDeposit(supply.deposit("acme", MOVED));
+    supply.anchor();
+  }
+
+  function plantFirstProof(height: number): TestChannel {
+    const supply = TestChannel.open(startMainChain(), { members: ["acme", "bolt"] });
+    const { main, chain, id } = supply;
+    const key = { channel: id, seq: 1 };
+    main.run(
+      "bolt",
+      receiveOp(new ForgedState(chain, [pendingEntry(main, key, "bolt", 1)], { height }), key),
+    );
+    return supply;
+  }
+
+  test("H-19 take nothing with one proof from a block that they withhold", () => {
+    const supply = plantFirstProof(1);
+    const { main, chain, id } = supply;
+    admitAndDeposit(supply);
+    const lastFinal = claimOp(chain, id);
+
+    chain.run(
+      "acme",
+      op("pay.transfer", { to: chain.id("bolt"), currency: "EUR", amount: Amount.of(MOVED) }),
+    );
+    main.run("bolt", receiveOp(chain, supply.withdraw("bolt", MOVED)));
+    closeByTimeout(supply);
+    main.run("cast", lastFinal);
+
+    expect(gainsAfterPayout(supply, FOUR_MEMBERS)).toEqual([0, 0, 0, 0]);
+  });
+
+  test("H-19 gain nothing by holding the channel's time back, so that they predict every field", () => {
+    const supply = TestChannel.open(startMainChain(), { members: ["acme", "bolt"] });
+    const { main, chain, id } = supply;
+    const founders = { by: chain.validators, epoch: chain.epoch, height: 1 };
+    const key = { channel: id, seq: 1 };
+    main.skew = HOUR;
+
+    // The main chain sees the forgery first. The test only runs the channel ahead to learn the fields.
+    for (const name of ["cast", "dyna"]) supply.addMember(name);
+    chain.run(supply.relayer, receiveOp(main, supply.deposit("bolt", MOVED, { within: 2n * HOUR })));
+    supply.withdraw("bolt", MOVED, { within: 2n * HOUR });
+    const predicted = entryOf(sentTransfers, key, chain.require(sentTransfers, key));
+    main.run("bolt", receiveOp(new ForgedState(chain, [predicted], founders), key));
+
+    supply.anchor();
+    main.run("bolt", receiveOp(chain, key));
+
+    expect(supply.pool()).toBe(MOVED);
+  });
+
+  test("H-19 cannot block a later member's withdrawal with a great height", () => {
+    const supply = plantFirstProof(1e9);
+    admitAndDeposit(supply);
+
+    supply.deliverWithdrawal(supply.withdraw("cast", 50_000));
+
+    expect(supply.main.balance("cast")).toBe(START_BALANCE);
+  });
+});
+
+test.each(["main", "chain"] as const)("H-19 a withdrawal arrives if the clock of `%s` is ahead", (ahead) => {
+  const supply = paidChannel();
+  supply[ahead].skew = MINUTE;
+
+  supply.deliverWithdrawal(supply.withdraw(SELLER, PAID));
+
+  expect(supply.main.balance(SELLER)).toBe(START_BALANCE + PAID);
 });
 
 test("H-17 H-19 a withdrawal in the last block before a halt is paid through the claim", () => {

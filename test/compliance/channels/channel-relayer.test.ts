@@ -308,8 +308,18 @@ test("H-19 a relayer causes the blocks that a withdrawal needs in an idle channe
   expect([main.balance("acme"), refusals()]).toEqual([START_BALANCE - 300, []]);
 });
 
-test("H-19 a withdrawal's first proof still counts after a validator set change and a restart", async () => {
-  const { main, supply, chain, drain, newRelayer } = setUp();
+test("H-19 a withdrawal's first proof still counts after a restart", async () => {
+  const { main, supply, drain, newRelayer } = setUp();
+  supply.deliverDeposit(supply.deposit("acme", 500));
+  supply.withdraw("acme", 200);
+  expect(stepsOf(await newRelayer().round())).toContain("prove main");
+
+  expect(await drain()).not.toContain("prove main");
+  expect(main.balance("acme")).toBe(START_BALANCE - 300);
+});
+
+test("H-19 a relayer repeats a withdrawal's first proof after a validator set change", async () => {
+  const { main, supply, chain, drain, newRelayer, refusals } = setUp();
   supply.deliverDeposit(supply.deposit("acme", 500));
   supply.withdraw("acme", 200);
   expect(stepsOf(await newRelayer().round())).toContain("prove main");
@@ -318,8 +328,8 @@ test("H-19 a withdrawal's first proof still counts after a validator set change 
   chain.block();
   main.block();
 
-  expect(await drain()).not.toContain("prove main");
-  expect(main.balance("acme")).toBe(START_BALANCE - 300);
+  expect((await drain()).filter((it) => /^(prove|receive)/.test(it))).toEqual(["prove main", "receive main"]);
+  expect([main.balance("acme"), refusals()]).toEqual([START_BALANCE - 300, []]);
 });
 
 test("H-20 a relayer reopens deposits after a validator set change, without waiting for the next anchor", async () => {

@@ -9,6 +9,7 @@ import type { Op } from "@touchmark/state";
 import {
   type AppliedBlock,
   balances,
+  channelAnchors,
   channelPools,
   currencies,
   participants,
@@ -45,7 +46,7 @@ interface Link {
   readonly deposits: Transfer[];
   readonly withdrawals: Transfer[];
   /** The height of each withdrawal's first proof. */
-  readonly provenWithdrawals: Map<number, number>;
+  readonly provenWithdrawals: Map<string, number>;
   readonly paidWithdrawals: Set<number>;
   /** The organisations that have ever claimed a validator key. */
   readonly joined: Set<string>;
@@ -161,9 +162,10 @@ export class Checker {
     if (isWithdrawal) {
       ensure(!link.paidWithdrawals.has(seq), `${what} was applied twice`);
 
-      // H-19: the first proof moves no money.
-      const first = link.provenWithdrawals.get(seq);
-      if (first === undefined) return void link.provenWithdrawals.set(seq, certificate.height);
+      // H-19: the first proof under each validator set moves no money.
+      const proofKey = `${chain.require(channelAnchors, op.channel).epoch} ${seq}`;
+      const first = link.provenWithdrawals.get(proofKey);
+      if (first === undefined) return void link.provenWithdrawals.set(proofKey, certificate.height);
       ensure(
         certificate.height >= first + WINDOW,
         `${what} was applied before it was final for every signer`,

@@ -7,6 +7,7 @@ import {
   binary,
   boolean,
   digestSchema,
+  Epoch,
   Height,
   type Id,
   idSchema,
@@ -132,11 +133,14 @@ export type ChannelPool = ValueOf<typeof pool>;
 const poolKey = tuple({ channel: channelId, currency: currencyCode });
 export const channelPools = keyspace("channelPools", 402, poolKey, pool, keyChannelParties);
 
-/** H-19: the channel's height at which a withdrawal was first proven. Its delivery removes the entry. */
+/**
+ * H-19: the channel's height at which a withdrawal was first proven. `epoch` identifies the anchored validator set.
+ * A delivery removes the entry. A refund or a set change leaves it, and it has no further effect.
+ */
 export const provenWithdrawals = keyspace(
   "provenWithdrawals",
   406,
-  tuple({ channel: channelId, seq: countSchema }),
+  tuple({ channel: channelId, epoch: Epoch.schema, seq: countSchema }),
   Height.schema,
   keyChannelParties,
 );
@@ -219,6 +223,15 @@ export const sentTransfers = keyspace("sentTransfers", 411, transferKey, sentTra
 /** H-8: the permanent marker of each transfer that this chain has applied. The value is always true. */
 export const receivedTransfers = keyspace("receivedTransfers", 412, transferKey, boolean, keyChannelParties);
 
+/** H-21: on the main chain, the withdrawal that each marker paid. Ledger version 1 wrote only the marker. */
+export const paidWithdrawals = keyspace(
+  "paidWithdrawals",
+  407,
+  transferKey,
+  tuple(transferFields),
+  keyChannelParties,
+);
+
 const outbox = tuple({
   /** The number of the last transfer sent. */
   sent: countSchema,
@@ -283,6 +296,7 @@ export const channelsManifest = {
     disclosures,
     disclosedFiles,
     provenWithdrawals,
+    paidWithdrawals,
     sentTransfers,
     receivedTransfers,
     channelOutboxes,

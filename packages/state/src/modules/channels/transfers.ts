@@ -28,6 +28,7 @@ import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 import {
   channelOutboxes,
   channelParties,
+  paidWithdrawals,
   provenWithdrawals,
   receivedTransfers,
   type SentTransfer,
@@ -149,16 +150,20 @@ function requireRecipient(ctx: Context, side: Side, { account, currency }: Trans
  * Until then the other members may be unable to claim a state that shows whose money was withdrawn.
  */
 function confirmWithdrawal(ctx: Context, key: TransferKey, height: Height): boolean {
-  const firstHeight = ctx.get(provenWithdrawals, key);
+  // Both proofs need the same validator set, because an earlier quorum could have forged the first in advance.
+  const { epoch } = ctx.require(channelAnchors, key.channel);
+  const proofKey = { ...key, epoch };
+
+  const firstHeight = ctx.get(provenWithdrawals, proofKey);
   if (firstHeight === undefined) {
-    ctx.put(provenWithdrawals, key, height);
+    ctx.put(provenWithdrawals, proofKey, height);
     ctx.emit(withdrawalProven, { ...key, height });
     return false;
   }
 
   const needed = firstHeight + CLAIM_LAG_MAX;
   check(height >= needed, "CHANNEL_BLOCKS_NEEDED", { height: needed });
-  ctx.remove(provenWithdrawals, key);
+  ctx.remove(provenWithdrawals, proofKey);
   return true;
 }
 
@@ -169,7 +174,7 @@ export const receive = operation({
   fields: { ...provenFields, transfer: tuple({ ...transferFields, sentAt: Nanos.schema }) },
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Apply a deposit in the channel, or a withdrawal on the main chain, with a proof that the other chain sent it. A withdrawal needs two proofs, at least four of the channel's blocks apart, and the first moves no money. A transfer applies once, and only until its deadline. The currency must not be paused, nor the recipient frozen.",
+    "Apply a deposit in the channel, or a withdrawal on the main chain, with a proof that the other chain sent it. A withdrawal needs two proofs from one validator set, at least four of the channel's blocks apart, and the first moves no money. A transfer applies once, and only until its deadline. The currency must not be paused, nor the recipient frozen.",
   codes: [
     ...PROOF_CODES,
     "NOT_A_MEMBER",
@@ -191,10 +196,11 @@ export const receive = operation({
     const holder = requireRecipient(ctx, side, transfer);
     if (side.kind === "main" && !confirmWithdrawal(ctx, key, certificate.height)) return;
 
-    const { currency, amount } = transfer;
+    const { account, currency, amount, deadline } = transfer;
     recordInflow(ctx, side, channel, transfer, amount);
     credit(ctx, holder, currency, amount);
     ctx.put(receivedTransfers, key, true);
+    if (side.kind === "main") ctx.put(paidWithdrawals, key, { account, currency, amount, deadline });
     ctx.emit(transferReceived, { ...key, holder, currency, amount });
   },
 });

@@ -103,7 +103,7 @@ export abstract class LinkFixture {
     const transfer = this.incoming(name, value, changes);
     if (this.ledger.view.get(channels, this.id) === undefined) return this.ops.receive(seq, transfer);
 
-    this.ledger.plant(provenWithdrawals, { channel: this.id, seq }, Height.of(1));
+    this.ledger.plant(provenWithdrawals, { channel: this.id, epoch: this.anchor.epoch, seq }, Height.of(1));
     return this.ops.receive(seq, transfer, { height: 1 + CLAIM_LAG_MAX });
   }
 

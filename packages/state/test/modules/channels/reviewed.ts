@@ -32,6 +32,7 @@ export const channelsReviewed: ReviewedDomain = {
     "channelOutboxes",
     "payoutProposals",
     "provenWithdrawals",
+    "paidWithdrawals",
     "sentTransfers",
     "receivedTransfers",
   ],

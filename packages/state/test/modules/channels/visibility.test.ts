@@ -7,6 +7,7 @@ import {
   channelOutboxes,
   channelPools,
   channelsManifest,
+  paidWithdrawals,
   payoutProposals,
   provenWithdrawals,
   receivedTransfers,
@@ -41,7 +42,8 @@ function moneyReaders(it: LinkFixture): ReadonlySet<string> {
     ofEntry(channelInflows, { channel, currency: it.currency }, { amount: amount(0), deposits: [] }),
     ofEntry(payoutProposals, { channel, account }, []),
     ofEntry(sentTransfers, { channel, seq: 1 }, it.sent(1)),
-    ofEntry(provenWithdrawals, { channel, seq: 1 }, Height.of(1)),
+    ofEntry(provenWithdrawals, { channel, epoch: it.anchor.epoch, seq: 1 }, Height.of(1)),
+    ofEntry(paidWithdrawals, { channel, seq: 1 }, it.sent(1)),
     ofEntry(receivedTransfers, { channel, seq: 1 }, true),
     ofEntry(channelOutboxes, channel, { sent: 0, pending: [] }),
   ];

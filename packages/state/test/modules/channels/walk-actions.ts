@@ -165,7 +165,8 @@ const receive = relayed((world, ops, channel) => {
   const seq = received + world.pick([0, 1, 1, 1, 2, 3]);
 
   // H-19: a withdrawal's second proof is usually just late enough.
-  const first = world.find(provenWithdrawals, { channel, seq });
+  const anchor = world.find(channelAnchors, channel);
+  const first = anchor && world.find(provenWithdrawals, { channel, epoch: anchor.epoch, seq });
   const later = first === undefined ? {} : { height: first + CLAIM_LAG_MAX - world.pick([0, 0, 0, 1]) };
   return ops.receive(seq, transfer, { ...later, ...blockChanges(world) });
 });

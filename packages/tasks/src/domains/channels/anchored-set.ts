@@ -22,6 +22,11 @@ export class AnchoredSet {
     this.verifier = certificateVerifier(crypto);
   }
 
+  /** The set's first epoch. */
+  get epoch(): Epoch {
+    return this.anchor.epoch;
+  }
+
   hasSigned(certificate: FinalityCertificate): boolean {
     const isUsable = certificate.epoch >= this.anchor.epoch && certificate.recovery === undefined;
     return isUsable && this.verifier.isSigned(this.anchor, certificate);

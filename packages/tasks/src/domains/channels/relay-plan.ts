@@ -398,7 +398,8 @@ class Planner {
     const { value: { active } = INITIAL_VERSIONS } = await this.prove("main", versions, SINGLETON_KEY);
     if (active < FIRST_VERSION_WITH_TWO_PROOFS) return 0;
 
-    const { value: first } = await this.prove("main", provenWithdrawals, { channel: this.options.id, seq });
+    const key = { channel: this.options.id, epoch: this.sets.main.epoch, seq };
+    const { value: first } = await this.prove("main", provenWithdrawals, key);
     return first === undefined ? undefined : first + CLAIM_LAG_MAX;
   }
 

@@ -35,13 +35,17 @@ import { deliveryObstacle } from "./delivery-obstacle.ts";
 import { type ChainName, otherChain, transferNoun } from "./relay-chain.ts";
 import { describeTransfer, type TransferRef, transientMessage } from "./relay-plan.ts";
 import { Relayer } from "./relayer.ts";
+import { isPaid, requireUnusedNumbers } from "./withdrawal-markers.ts";
 
 export interface ChannelTransfer {
   readonly txid: Txid;
   readonly seq: number;
   readonly deadline: Nanos;
-  /** Proven. It is PENDING only with `sendOnly`. */
-  readonly status: SentTransfer["status"];
+  /**
+   * Proven. It is PENDING only with `sendOnly`. UNCONFIRMED: the main chain has used the withdrawal's number, but has
+   * no record that it paid this withdrawal.
+   */
+  readonly status: SentTransfer["status"] | "UNCONFIRMED";
 }
 
 const WAIT_MS_DEFAULT = 120_000;
@@ -131,6 +135,12 @@ function reportTransfer(
       "You have the money back. Check the channel before you send it again.",
     );
   }
+  if (status === "UNCONFIRMED") {
+    return failed(
+      `the main chain has used the number of ${subject}, but has no record that it paid you`,
+      "Check your main-chain payments. If the money is missing, a quorum has forged a withdrawal with that number. The money is then still in the pool: close the channel, and claim your balance.",
+    );
+  }
   return failed(
     `the channel closed before ${subject} was confirmed`,
     "The money is in the channel's pool, and counts as your deposit.",
@@ -164,6 +174,7 @@ async function sendTransfer(
     async () => {
       await confirmTransfer(clients, from, input);
       if (from === "main") await anchorNewValidators(clients, id);
+      else await requireUnusedNumbers(clients, id);
       const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
       return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
     },
@@ -174,9 +185,17 @@ async function sendTransfer(
   const sent = await source.get(sentTransfers, { channel: id, seq });
   if (sent === undefined) throw new ClientError("EVENTS_WITHHELD", kind, "the transaction succeeded");
 
-  const isKnown = input.sendOnly || sent.status !== "PENDING";
+  const isKnown = sent.status === "PENDING" ? input.sendOnly : isOutcome(from, sent.status);
   const status = isKnown ? sent.status : await awaitOutcome(clients, id, { from, seq });
-  return { txid: receipt.txid, seq, deadline: sent.deadline, status };
+
+  const hasMainChainMarker = from === "channel" && status === "DELIVERED";
+  const isUnconfirmed = hasMainChainMarker && !(await isPaid(clients.main, { channel: id, seq }, sent));
+  return { txid: receipt.txid, seq, deadline: sent.deadline, status: isUnconfirmed ? "UNCONFIRMED" : status };
+}
+
+/** Whether the source's status ends the wait. Only the main chain can show that a withdrawal was paid (H-21). */
+function isOutcome(from: ChainName, status: SentTransfer["status"]): boolean {
+  return status === "DELIVERED" ? from === "main" : status !== "PENDING";
 }
 
 /** Like `clientsOf`, but also proves that the channel's node belongs to this channel. */
@@ -308,7 +327,7 @@ async function awaitOutcome(
     }
 
     const sent = await source.get(sentTransfers, key).catch(failed);
-    if (sent !== undefined && sent.status !== "PENDING") return sent.status;
+    if (sent !== undefined && isOutcome(transfer.from, sent.status)) return sent.status;
     if (Date.now() > until) throw stillPending(transfer, reason, sent?.deadline);
     if (!round?.executed.length) await source.sleep(POLL_MS);
   }
