@@ -102,8 +102,12 @@ async function runLedger(
   });
 }
 
-/** Leaves out the history of events, whose cost grows with the age of the chain. */
+/**
+ * Leaves out the history of events, whose cost grows with the age of the chain. The report has the duration, because
+ * a node that rebuilds its index has no inbox until it has done the same work.
+ */
 async function indexRecords(copy: HomePaths, chainId: string, report: RehearsalReport): Promise<void> {
+  const startMs = performance.now();
   const chain = await readStoppedChain(copy.chain);
   try {
     const database = await openDatabase({ path: copy.index, url: "", chainId });
@@ -119,5 +123,7 @@ async function indexRecords(copy: HomePaths, chainId: string, report: RehearsalR
   } finally {
     await chain.close();
   }
-  report.steps.push("Built a search index of the records.");
+
+  const seconds = Math.ceil((performance.now() - startMs) / 1_000);
+  report.steps.push(`Built a search index of the records in ${seconds} s.`);
 }

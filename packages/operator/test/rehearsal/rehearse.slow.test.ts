@@ -74,6 +74,10 @@ test("N-1046 a correct release passes, and the home keeps its state", async () =
   expect([chain.height, chain.versions.active]).toEqual([Height.of(1), LEDGER_VERSION]);
 });
 
+test("N-1046 the report says how long the records took to index", async () => {
+  expect(await rehearseNextVersion()).toMatch(/^Built a search index of the records in [1-9]\d* s\.$/m);
+});
+
 test("N-1046 a patch release needs no activation, and every fault of its timers is counted", async () => {
   expect(await run("verify", "--upgrade", "--home", home)).toMatchObject({ code: 0, err: "" });
   plant(registry.timer("pay.holdExpires"), { run: fail });
