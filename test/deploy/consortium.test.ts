@@ -43,7 +43,7 @@ import {
 } from "./support/operators.ts";
 import { Prometheus } from "./support/prometheus.ts";
 import { Site } from "./support/site.ts";
-import { exposureOf, NODE_HOME, untilVoting } from "./support/systemd.ts";
+import { exposureOf, NODE_HOME, synchroniseClock, untilVoting } from "./support/systemd.ts";
 import { ORDER_CENTS, PAYMENT_CENTS, Trade } from "./support/trade.ts";
 
 const UPGRADE_GUIDE = "docs/guide/upgrading.md";
@@ -136,6 +136,10 @@ async function activeKeys(): Promise<readonly string[]> {
   return await reader.shell.json(`touchmark chain validators --json | jq --slurp '${filter}'`);
 }
 
+async function activeFoundingKeys(): Promise<readonly string[]> {
+  return (await activeKeys()).filter((it) => foundingKeys.includes(it));
+}
+
 /** The nodes that run the release's ledger version. */
 async function upgradedNodes(): Promise<readonly string[]> {
   const series = await prometheus.query(`touchmark_ledger_version{stage="active"} == ${LEDGER_VERSION}`);
@@ -170,10 +174,11 @@ beforeAll(async () => {
     cast: await addValidatorHost("cast"),
     dome: await addValidatorHost("dome"),
     reader: await site.addHost("reader", "server", [FOLLOWER_HOST]),
-    office: await site.addHost("office", "server"),
+    office: await site.addHost("office", "server", ["ntp1.example.org"]),
   };
   await startCluster(site, hosts.cluster);
   await delayPods(hosts.cluster);
+  await synchroniseClock(hosts.dome, hosts.office);
 
   await startValidators();
   reader = await addFollower(site, hosts.reader, [dome, acme, bolt]);
@@ -267,6 +272,7 @@ describe("the later years", () => {
     await admitValidator(site, echoHost, echo, [acme, bolt, cast]);
     await prometheus.scrape("echo", nodeHostOf(echo));
 
+    await expect.poll(activeFoundingKeys).toHaveLength(3);
     await expect.poll(activeKeys).toHaveLength(5);
     for (const host of [hosts.dome, echoHost]) await untilVoting(host);
   });
@@ -296,15 +302,13 @@ describe("the later years", () => {
     await startOnNewHost(site, cast, { host, moved, nodeHost: SECOND_HOST_OF_CAST });
     await replacePodKey(acme, dome);
 
+    await expect.poll(activeFoundingKeys).toHaveLength(1);
     await untilVoting(host);
     await prometheus.scrape("cast", SECOND_HOST_OF_CAST);
     await hosts.cast.root.run("systemctl disable --now touchmark");
     hosts.cast = host;
 
     await untilPodVotes(acme);
-    await expect
-      .poll(async () => (await activeKeys()).filter((it) => foundingKeys.includes(it)))
-      .toHaveLength(1);
   });
 
   step("bolt loses its volume, and recovers although its network file names only replaced keys", async () => {
@@ -314,9 +318,8 @@ describe("the later years", () => {
       kubectl scale statefulset bolt --replicas 1`);
     await recoverPod(bolt, dome);
 
-    await expect
-      .poll(async () => (await activeKeys()).filter((it) => !foundingKeys.includes(it)))
-      .toHaveLength(5);
+    await expect.poll(activeFoundingKeys).toEqual([]);
+    await expect.poll(activeKeys).toHaveLength(5);
   });
 
   step("dome and the follower restart, and find their peers", async () => {

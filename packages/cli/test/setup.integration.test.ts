@@ -82,7 +82,9 @@ test("N-513 joining needs the fingerprint, resumes after a crash, and never copi
 
   for (const name of ["config", "data"]) rmSync(at(name), { recursive: true });
   expect((await setup(second)).err).toContain("pass --new-key");
-  expect((await setup(`${second} --new-key`)).err).toBe("");
+  expect((await setup("join first.json --new-key")).err).toContain("CONFIRMATION_REQUIRED");
+  // The operator has already accepted the second file.
+  expect((await setup("join second.json --new-key")).err).toBe("");
   expect(readFileSync(at("config/validator_key.json"), "utf8")).not.toBe(key);
 });
 

@@ -53,7 +53,7 @@ const ENGINE_PACKAGES = [
   "iptables",
   "tini",
 ];
-const SERVER_PACKAGES = ["dbus", "nginx", "postgresql", "prometheus", "softhsm2", "systemd"];
+const SERVER_PACKAGES = ["dbus", "libedit2", "nginx", "postgresql", "prometheus", "softhsm2", "systemd"];
 
 /** A package source without a network, with the packages that deploy/Dockerfile installs and their dependencies. */
 const PACKAGE_SOURCE_SCRIPT = `
@@ -69,6 +69,8 @@ const ROOTS = {
   server: [
     `--include=${[...COMMON_PACKAGES, ...SERVER_PACKAGES]}`,
     '--customize-hook=chroot "$1" systemctl disable nginx postgresql prometheus',
+    // chrony is not installed, because a node's unit waits a minute for a chrony that has no source.
+    `--customize-hook=chroot "$1" sh -ec 'cd /srv; apt-get download -qq chrony'`,
     "bookworm",
   ],
   /** Debian 13, because the Docker of Debian 12 has no buildx. */

@@ -10,6 +10,7 @@ import { addNodeSettings, installNode, NODE_HOME, overrideUnit } from "./systemd
 const GUIDE = "docs/guide/followers.md";
 export const FOLLOWER_HOST = "reader.example";
 const SECRET = "insecure-test-password";
+const HOUR_MS = 3_600_000;
 const BUCKET_URL = "http://127.0.0.1:8333/files";
 const S3_CURL = `curl --silent --show-error --fail --aws-sigv4 aws:amz:us-east-1:s3 --user touchmark:${SECRET} \
   -H x-amz-content-sha256:UNSIGNED-PAYLOAD`;
@@ -72,6 +73,18 @@ async function createHome(site: Site, { shell }: Member, sponsor: Founder): Prom
   return key;
 }
 
+/** A node estimates when its disk will be full only after an hour, so the follower starts with such a history. */
+async function addDiskHistory({ shell }: Member): Promise<void> {
+  const used = await shell.run("df --block-size 1 --output=used,iused . | tail -n 1");
+  const [bytes, inodes] = used.trim().split(/ +/).map(Number);
+  const data = [6, 5, 4, 3, 2, 1].map((hours) => ({ time: Date.now() - hours * HOUR_MS, bytes, inodes }));
+  await shell.write(
+    ".touchmark/data/disk-usage.json",
+    JSON.stringify({ version: 1, volumes: { data } }),
+    "600",
+  );
+}
+
 /** The first voter operates the follower. Returns a user who reads from it with its API key. */
 export async function addFollower(
   site: Site,
@@ -82,6 +95,7 @@ export async function addFollower(
   await Promise.all([startPostgres(host), startSeaweed(host)]);
   const reader = await addMember(host, "reader");
   const key = await createHome(site, reader, operator);
+  await addDiskHistory(reader);
 
   const proposal = guideCommand(GUIDE, "create add-follower").replace(
     "OPERATOR KEY",

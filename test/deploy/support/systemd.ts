@@ -1,6 +1,6 @@
 /** Services on a host of the kind `server`. */
 import type { Member } from "./consortium.ts";
-import { guideCommand } from "./guides.ts";
+import { guideBlock, guideCommand } from "./guides.ts";
 import type { Host } from "./host.ts";
 import type { Shell } from "./shell.ts";
 
@@ -10,6 +10,22 @@ export const NODE_HOME = "/var/lib/touchmark";
 export async function installNode(host: Host, { shell }: Member): Promise<void> {
   await host.root.start("journal", "journalctl --follow --lines all");
   await shell.run(guideCommand("docs/guide/validator.md", "node service install"));
+}
+
+/** Starts chrony, which only measures the clock, because all hosts share it. */
+async function startChrony({ root }: Host, settings: string): Promise<void> {
+  await root.run(
+    "dpkg-deb --fsys-tarfile /srv/chrony_*.deb | tar --extract --directory / ./usr/bin ./usr/sbin",
+  );
+  await root.write("/etc/chrony/chrony.conf", settings);
+  await root.start("chrony", "chronyd -d -x -u root");
+}
+
+/** Synchronises a validator's host as the guide says. The other host must have the name of the guide's first source. */
+export async function synchroniseClock(host: Host, source: Host): Promise<void> {
+  await startChrony(source, "local stratum 1\nallow");
+  await startChrony(host, guideBlock("docs/guide/validator.md", "ntp1.example.org"));
+  await host.root.run("chronyc waitsync 600 0 0 1");
 }
 
 /** Waits until the chain advances and the host's validator votes. */

@@ -262,3 +262,16 @@ test("under every attack, a CLI read either prints the proven truth or fails", a
     }
   }
 });
+
+test("a task reads from the next node if the first one does not respond", async () => {
+  const { node, proxy, run, ben } = await startCli();
+  const stopped = await ByzantineProxy.start(node.api.url);
+  await stopped.stop();
+
+  const before = node.balance;
+  const { code, err } = await run(
+    `pay transfer ${ben} 0.01 EUR --yes --node ${stopped.url} --node ${proxy.url}`,
+  );
+  expect(code, err).toBe(EXIT.ok);
+  expect(node.balance).toBe(before + 1);
+});

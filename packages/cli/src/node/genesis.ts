@@ -264,7 +264,7 @@ const showCommand = command("node genesis show [file]", {
   const channel = channelGenesisOf(draft.json);
   const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
   const { chainId, ledgerVersion, domains } = draft;
-  const gaps = channel || isRejection(chainId) ? undefined : foundingGaps(draft.inspect().tradeGaps);
+  const gaps = channel || isRejection(chainId) ? undefined : foundingGaps(draft);
 
   if (session.isJson) {
     const error = isRejection(chainId) ? chainId.code : undefined;

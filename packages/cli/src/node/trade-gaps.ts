@@ -1,4 +1,5 @@
 /** N-516: how founders add what their network lacks for trade. */
+import type { GenesisDraft } from "@touchmark/client";
 import type { Role, TradeGap } from "@touchmark/state";
 import type { Output } from "../terminal/output.ts";
 
@@ -23,9 +24,9 @@ const FIXES: Readonly<Record<TradeGap["code"], string | undefined>> = {
 
 type FoundingGap = TradeGap & { readonly fix: string };
 
-/** The gaps that another genesis would close. */
-export function foundingGaps(gaps: readonly TradeGap[]): readonly FoundingGap[] {
-  return gaps.flatMap((gap) => {
+/** The gaps that another genesis would close. Undefined if the genesis is of an earlier ledger version. */
+export function foundingGaps(draft: GenesisDraft): readonly FoundingGap[] | undefined {
+  return draft.inspect().tradeGaps?.flatMap((gap) => {
     const fix = FIXES[gap.code];
     return fix === undefined ? [] : [{ ...gap, fix }];
   });

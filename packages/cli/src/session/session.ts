@@ -54,6 +54,8 @@ export interface GlobalOptions {
 }
 
 const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
+/** How long a command with several nodes waits for the first before it reads from another. */
+const PROBE_TIMEOUT_MS = 2_000;
 const NODES_MAX = 32;
 const DEFAULT_TIMEOUT = "30s";
 const TIMEOUT_MAX = HOUR;
@@ -203,6 +205,25 @@ export class Session {
   /** The same settings, reading with this API key if one is given. */
   withApiKeyFile(apiKeyFile: string | undefined): Session {
     return apiKeyFile === undefined ? this : new Session(this.io, { ...this.options, apiKeyFile }, this.main);
+  }
+
+  /** Moves a node that responds to the front if the first one does not, because only the first serves reads. */
+  async preferRespondingNode(): Promise<void> {
+    const [first, ...others] = this.apis;
+    // An API key belongs to the first node.
+    if (first === undefined || others.length === 0 || this.readAccess.hasApiKey) return;
+
+    const probe = async (api: Api) => {
+      await api.status({ signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
+      return api;
+    };
+    const chosen = await probe(first)
+      .catch(() => Promise.any(others.map(probe)))
+      .catch(() => first);
+    if (chosen === first) return;
+
+    this.cachedApis = [chosen, ...others.filter((it) => it !== chosen), first];
+    this.cachedLight = undefined;
   }
 
   async submitter(): Promise<Submitter> {

@@ -66,7 +66,7 @@ export const addCombineCommand = command("node setup combine <requests...>", {
     );
   }
 
-  const gaps = foundingGaps(draft.inspect().tradeGaps);
+  const gaps = foundingGaps(draft) ?? [];
   if (flags.allowIncomplete !== true && gaps.some((it) => it.isRequired)) {
     throw new CliError(
       "NETWORK_INCOMPLETE",

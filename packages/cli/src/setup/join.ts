@@ -95,7 +95,9 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
 
   const tls = await readTls(io, flags, endpointOf(request).host);
   const secret = await directory.openSecret(network);
-  await review(session, network, request, flags);
+  // An operator that replaces a key has compared this file's fingerprint before, perhaps years ago.
+  const wasAccepted = flags.newKey === true && directory.readNetwork()?.fingerprint === network.fingerprint;
+  if (!wasAccepted) await review(session, network, request, flags);
 
   const plan = { network, request, secret, tls, hasNewKey: flags.newKey === true };
   const isNew = await new NodeHome(session, directory).create(plan);

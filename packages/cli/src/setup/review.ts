@@ -51,9 +51,7 @@ export function printNetwork(
     ({ number, value }) => `${catalog.parameterLabel(number)} = ${formatParameter(value.value)}`,
   );
   const members = membersOf(network);
-  const gaps = isRunning
-    ? undefined
-    : foundingGaps(GenesisDraft.parse(network.genesisJson).inspect().tradeGaps);
+  const gaps = isRunning ? undefined : foundingGaps(GenesisDraft.parse(network.genesisJson));
 
   if (!isJson) out.list(["name", "country", "roles", "address"], members, "");
   if (gaps !== undefined) printGaps(out, gaps);

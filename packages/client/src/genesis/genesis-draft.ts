@@ -148,7 +148,8 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
 interface GenesisSummary {
   readonly chainId: string;
   readonly accounts: readonly { readonly id: Id<"acct">; readonly record: Participant }[];
-  readonly tradeGaps: readonly TradeGap[];
+  /** Undefined for a genesis of an earlier ledger version, whose first state this release cannot build. */
+  readonly tradeGaps: readonly TradeGap[] | undefined;
 }
 
 interface RequiredSignature {
@@ -302,6 +303,8 @@ export class GenesisDraft {
   inspect(): GenesisSummary {
     const initial = this.initialState();
     if (isRejection<GenesisCode>(initial)) throw invalid(`${initial}`);
+    if (initial.isEarlierVersion) return { chainId: initial.chainId, accounts: [], tradeGaps: undefined };
+
     const store = new MemoryStore();
     store.write(initial.writes);
     const accounts = [...readAll(store, participants)].map(([id, record]) => ({ id, record }));

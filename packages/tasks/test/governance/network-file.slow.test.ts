@@ -263,10 +263,16 @@ test.for([
   ["two independent arbiters", [offices, arbiter], []],
 ] as const)("N-516 the required gaps of a genesis with %s", ([, others, expected]) => {
   const { tradeGaps } = draftFromRequests([...FOUNDERS, ...others.map((it) => it.request)], PLAN).inspect();
-  expect(tradeGaps.filter((it) => it.isRequired).map((it) => it.code)).toEqual([
+  expect(tradeGaps?.filter((it) => it.isRequired).map((it) => it.code)).toEqual([
     "ATTESTATION_MISSING",
     ...expected,
   ]);
+});
+
+test("N-516 a genesis of an earlier ledger version reports no false gaps", () => {
+  const json = Object(draftFromRequests(FOUNDERS, PLAN).json);
+  const earlier = GenesisDraft.parse({ ...json, body: { ...json.body, ledgerVersion: 1 } });
+  expect(earlier.inspect().tradeGaps).toBeUndefined();
 });
 
 test("N-512 a secret that does not match the genesis is refused", async () => {

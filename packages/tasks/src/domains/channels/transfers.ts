@@ -138,7 +138,7 @@ function reportTransfer(
   if (status === "UNCONFIRMED") {
     return failed(
       `the main chain has used the number of ${subject}, but has no record that it paid you`,
-      "Check your main-chain payments. If the money is missing, a quorum has forged a withdrawal with that number. The money is then still in the pool: close the channel, and claim your balance.",
+      "Check your main-chain payments, because a withdrawal that was paid before an upgrade has no such record. If the money is missing, a quorum has forged a withdrawal with that number. The money is then still in the pool: close the channel, and claim your balance.",
     );
   }
   return failed(

@@ -14,7 +14,14 @@ import type { Side } from "../../../shared/reputation/records.ts";
 import { advanceShortfall } from "./financing.ts";
 import { hasDefaulted } from "./lifecycle.ts";
 import { outcomeWithoutRuling, PAY_IN_FULL, pendingOutcome, settlementOf } from "./outcome.ts";
-import { escrowTotal, finalDeadline, orderTotal, shareOfDelivery } from "./terms.ts";
+import {
+  escrowTotal,
+  finalDeadline,
+  makerShare,
+  orderTotal,
+  priceCoversDues,
+  shareOfDelivery,
+} from "./terms.ts";
 
 /** One side's money under an outcome. The two amounts never offset each other, because one can be a mere invoice. */
 interface Position {
@@ -41,7 +48,8 @@ export function countConcession(
     }
 
     // A higher price offsets nothing, because the maker may miss the earlier dates and never earn it.
-    count(discount(terms, change));
+    // A discount causes the shortfall that it leaves, so only the larger of the two counts.
+    count(Math.max(discount(terms, change), shortfallRise(ctx, order, change)));
     if (change.dueAt < terms.dueAt) count(highestPenalty(terms, change));
 
     // A maker that has not shipped by the final deadline forfeits its bond, and owes its advance.
@@ -138,6 +146,18 @@ function surcharge(order: Order, change: Amendment, bonus: Amount | undefined): 
 function discount(before: Terms, { unitPrice, quantity }: Amendment): number {
   // An amendment that raises the quantity is refused later.
   return (before.unitPrice - unitPrice) * Math.min(quantity, before.quantity);
+}
+
+/** How much more of an advance the maker must repay itself, because the amended order earns less. */
+function shortfallRise(ctx: Context, order: Order, change: Amendment): number {
+  if (order.advance === undefined) return 0;
+
+  // An amendment with more units, or with a price below the dues, is refused later.
+  const amended = { ...order.terms, ...change };
+  if (change.quantity > order.terms.quantity || !priceCoversDues(amended)) return 0;
+
+  const shortfallUnder = (terms: Terms) => advanceShortfall(ctx, order, makerShare(terms));
+  return shortfallUnder(amended) - shortfallUnder(order.terms);
 }
 
 /** Uses the cap, and not the penalty at the final deadline, because staff can postpone that deadline at no cost. */
