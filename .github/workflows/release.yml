@@ -83,11 +83,13 @@ jobs:
   deploy:
     needs: build
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The consortium starts on the previous release, which the tests build from the Git history.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
           node-version: 26
@@ -97,6 +99,10 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
           generate-run-shell: false
+      - name: Install GCC, because Ubuntu's is too old
+        run: |
+          micromamba create -q -y -p "$RUNNER_TEMP/gcc" -c conda-forge gcc=16
+          printf '#!/bin/sh\nexec %s/gcc/bin/gcc --sysroot=/ "$@"\n' "$RUNNER_TEMP" | sudo install /dev/stdin /usr/local/bin/cc
       - uses: actions/download-artifact@v5
         with: { name: x64, path: out/release }
       - run: npx -y pnpm install --frozen-lockfile

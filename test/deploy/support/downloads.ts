@@ -18,7 +18,6 @@ const PACKAGES = {
   mmdebstrap: ["mmdebstrap", "debian-archive-keyring"],
   skopeo: ["skopeo"],
   ip: ["iproute2"],
-  cc: ["gcc", "libc6-dev"],
 };
 
 const KUBERNETES_PACKAGES = [

@@ -25,7 +25,7 @@ import {
 import { type Business, PARTICIPANTS, prepareBusiness } from "./upgrade-business.ts";
 
 /** A slow handshake counts as FLOOD, and depends only on the host's load. */
-const PENALTIES = /^touchmark_(?:peer_faults|bans)_total\{(?!fault="FLOOD").*/gm;
+const PENALTIES = /^touchmark_(?:peer_faults|bans)_total\{(?!fault="FLOOD").*\} [1-9].*/gm;
 
 export function buildTestArchive(release: ReleaseName, ...others: readonly string[]): Promise<Archive> {
   return buildArchive(release, ["test/e2e/faults/support/test-node.ts", ...others], inject("runDirectory"));
