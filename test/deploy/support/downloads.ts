@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
+import { readManifest } from "../../../scripts/release/checkout.ts";
 import { ROOT } from "./guides.ts";
 
 /** Not in the temporary directory, which may be in memory. */
@@ -168,7 +169,18 @@ export function recordedArchive(version: string, commit: string): Promise<string
     rmSync(source, { recursive: true, force: true });
     await runOutside("git", ["clone", "--quiet", "--no-checkout", ROOT, source]);
     await runOutside("git", ["switch", "--quiet", "--detach", commit], source);
-    await runOutside("npx", ["-y", "pnpm", "release"], source);
+
+    // Vitest sets NODE_ENV, which would change the build of the web app.
+    const pnpm = [
+      "--unset=NODE_ENV",
+      "npx",
+      "--yes",
+      `--package=${readManifest(source).packageManager}`,
+      "--",
+      "pnpm",
+    ];
+    await runOutside("env", [...pnpm, "install", "--frozen-lockfile"], source);
+    await runOutside("env", [...pnpm, "release"], source);
 
     renameSync(join(source, `out/release/touchmark-${version}-linux-x64.tar.gz`), path);
     rmSync(source, { recursive: true });

@@ -27,7 +27,7 @@ async function prepareRelease(): Promise<Release> {
   if (existing !== undefined) return { archive: resolve(existing), version };
 
   console.log("Building the release. To test an archive that you have built, set RELEASE_ARCHIVE.");
-  await runOutside(process.execPath, [join(ROOT, "scripts/release.ts")]);
+  await runOutside("env", ["--unset=NODE_ENV", process.execPath, join(ROOT, "scripts/release.ts")]);
   return { archive: join(ROOT, `out/release/touchmark-${version}-linux-x64.tar.gz`), version };
 }
 

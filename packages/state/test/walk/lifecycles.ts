@@ -239,7 +239,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
       BOUND: ["ACTIVE", "SUSPECT", "TAMPERED", "RETIRED"],
       ACTIVE: ["SUSPENDED", "SUSPECT", "TAMPERED", "RETIRED"],
       SUSPENDED: ["ACTIVE", "SUSPECT", "RETIRED"],
-      SUSPECT: ["ACTIVE", "RETIRED"],
+      // A ruling that a seal is genuine does not activate one that was never activated.
+      SUSPECT: ["BOUND", "ACTIVE", "RETIRED"],
       TAMPERED: ["RETIRED"],
       RETIRED: [],
     },
