@@ -6,6 +6,7 @@ import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { lots, unhonouredWarranties } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
+import { participantName } from "@touchmark/tasks/internal";
 import { documentDigest } from "@touchmark/tasks/internal/files";
 import {
   grantRemanufacture,
@@ -130,7 +131,7 @@ async function remanufacture(
   expectEqual(
     "the warranties",
     warranties.map((it) => `${it.warrantor} ${it.until - it.from}`).join(),
-    `otto ${WARRANTY}`,
+    `${await participantName(otto, await otto.me())} ${WARRANTY}`,
   );
 
   out.note(

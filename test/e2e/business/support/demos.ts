@@ -14,9 +14,9 @@ export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter(
   (it) => !TRADE_DEMOS.includes(it) && !PRESET_DEMOS.includes(it),
 );
 
-/** Runs demos on a new in-process chain. Each demo checks its own results, and sets the exit code. */
+/** Runs demos on a new in-process chain, with the names that users see. Each demo checks its own results, and sets the exit code. */
 export async function runDemos(names: readonly string[]): Promise<RunResult> {
-  const devnet = await operatorDevnet();
+  const devnet = await operatorDevnet("companies");
   onTestFinished(() => devnet.stop());
   return await devnet.attempt(`devnet --demo ${names.join(" ")}`);
 }
