@@ -211,26 +211,6 @@ describe("an agreement about an order", () => {
       expectCost(deal, "Cy", agreeOp(deal, "Cy", kind, deal.amendment({ quantity: 1 })), 0);
     });
 
-    test("I-21 a maker that drops one of two units counts the half of its advance that it must then repay itself", () => {
-      const deal = new Deal();
-      plantRole(deal.ledger, "Max", "financier");
-      const share = makerShare(deal.order(deal.id).terms);
-      const loan = { amount: share, repayment: share, lateInterest: { bpsPerYear: 0, capBps: 0 } };
-      deal.mustSend("Mia", {
-        kind: "advance.request",
-        order: deal.id,
-        financier: deal.ledger.id("Max"),
-        ...loan,
-      });
-      const { advance } = deal.order(deal.id);
-      deal.mustSend("Max", { kind: "advance.fund", advance });
-
-      const proposal = deal.amendment({ quantity: 1 });
-      const agreement = agreeOp(deal, "Mia", kind, proposal);
-      if (kind === "order.approve") deal.mustSend("Max", { kind: "advance.consent", advance, proposal });
-      expectCost(deal, "Mia", agreement, share / 2);
-    });
-
     test("I-21 a maker that backdates an order whose units the buyer holds counts the penalty and the bond", () => {
       const deal = new Deal().make().handOver();
       const backdated = deal.amendment({ dueAt: deal.ledger.now - 30n * DAY, lateMax: 30n * DAY + MINUTE });

@@ -1,6 +1,7 @@
 import { DAY } from "@touchmark/core";
 import { BPS } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
+import { makerShare } from "../../../src/modules/trade/orders/terms.ts";
 import { approverOf, expectCost, invoiced, REFUSED } from "../../staff/approver.ts";
 import { Member } from "../../staff/member.ts";
 import { type Deal, UNIT_PRICE } from "../../staff/order-states.ts";
@@ -99,6 +100,14 @@ test.each([
   const deal = new FinancedDeal().borrow().make();
 
   expectCost(deal, "Mia", deal.op("order.propose", proposalOf(deal)), REPAYMENT);
+});
+
+test("I-21 a maker that drops one of two units counts the part of its advance that the other does not repay", () => {
+  const deal = new FinancedDeal().borrow();
+  const earningsOfOneUnit = makerShare(deal.order(deal.id).terms) / 2;
+
+  const proposal = deal.op("order.propose", deal.amendment({ quantity: 1 }));
+  expectCost(deal, "Mia", proposal, REPAYMENT - earningsOfOneUnit);
 });
 
 test("I-21 a maker proposes a settlement that repays its advance at no cost", () => {
