@@ -31,7 +31,9 @@ test("N-376 a custom module survives its channel's upgrade, and money moves betw
   const propose = (action: string) => `governance proposal create ${action} --in 8s --waive-delay --json`;
   const voteInChannel = async (action: string) => {
     const { proposal } = JSON.parse(await touchmark(`${propose(action)} --as mia ${IN_CHANNEL}`));
-    await touchmark(`governance proposal vote ${proposal} yes --as max ${IN_CHANNEL}`);
+    // On a slow host, the time has already passed. The vote then restarts the node before the command has its result.
+    const vote = `governance proposal vote ${proposal} yes --once ${proposal} --as max ${IN_CHANNEL}`;
+    await vi.waitFor(() => touchmark(vote), WAIT);
   };
 
   await moveMoney();
