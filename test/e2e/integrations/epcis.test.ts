@@ -300,7 +300,8 @@ test("a server that lost its database and its key restores the same events, once
     documentOf([observation({ eventID: "urn:example:crash", bizStep: "destroying" })]),
   );
   expect(await erp.finished(early)).toMatchObject({ success: false, errors: [{ status: 409 }] });
-  expect(await all()).toEqual(before);
+  // The conflict can be reported as soon as the first capture is restored.
+  await expect.poll(all).toEqual(before);
 });
 
 test("the demo's events are valid, and have distinct hashes as ids", async () => {
