@@ -14,6 +14,9 @@ const RULE_FILES = [
   "packages/consensus/src/{{order,protocol}/*,recovery/manifest,sync/checkpoints}.ts",
   // The valid cuts, their blocks, and the lanes and ends of epochs.
   "packages/consensus/src/{agreement/{block-rules,open-chain},state/{epochs,joiner-schedule}}.ts",
+  // The valid batches, and those that a cut covers.
+  "packages/consensus/src/lanes/{lane,lane-set}.ts",
+  "packages/node/src/verify/verified-batch.ts",
   // The way of a block to the engine, and of its result back to consensus.
   "packages/node/src/execution/{block-executor,block-records,chain-genesis,secret-at-height,supported-version}.ts",
   "packages/node/src/execution/{executor-thread,executor-worker,tables}.ts",

@@ -273,10 +273,11 @@ export class Delivery {
     const instance = this.context.instances.at(finality.height);
     if (instance.finality === undefined) {
       this.splits.compare(finality);
-      if (this.dropsAsAbandoned(instance, finality)) return;
+      const provesNewHeight = finality.height > state.highestFinalHeight;
+      if (this.dropsAsAbandoned(instance, finality) && !provesNewHeight) return;
 
       instance.finality = finality;
-      if (finality.height > state.highestFinalHeight) this.setHighestFinality(finality);
+      if (provesNewHeight) this.setHighestFinality(finality);
       state.out.persist({ kind: "finality", finality });
       this.checkFinality(instance);
     }
@@ -333,10 +334,24 @@ export class Delivery {
     const { highestFinalHeight, params } = this.context.state;
     const own = body ?? this.finalBodyAt(height);
     if (own === undefined || isSameState(own, finality)) return false;
+    if (this.isInSettledSplit(own, finality)) return true;
 
     this.firstContradicted = Math.min(this.firstContradicted ?? height, height);
     const contradictedHeights = height - this.firstContradicted + 1;
     return highestFinalHeight > height && contradictedHeights < params.window;
+  }
+
+  /**
+   * P-15: one liar can hold a certificate for each program, and halt the replicas under either. The operators end
+   * that by naming the split. The certificate still proves the order, so it can remain the highest one.
+   */
+  private isInSettledSplit(own: FinalBody, finality: FinalityCertificate): boolean {
+    const { config, params } = this.context.state;
+    const { splitHeight = 0 } = config;
+    if (splitHeight === 0) return false;
+
+    const isSameBlock = equalBytes(own.blockHash, finality.blockHash);
+    return isSameBlock && Math.abs(finality.height - splitHeight) < params.window;
   }
 
   /** Advances to the highest height that has a finality certificate and has been executed locally. */

@@ -10,7 +10,13 @@ import {
 import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
-import type { Cut, FinalBody, PrepareCertificate, Recovery } from "../protocol/messages.ts";
+import type {
+  Cut,
+  FinalBody,
+  FinalityCertificate,
+  PrepareCertificate,
+  Recovery,
+} from "../protocol/messages.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
@@ -53,6 +59,8 @@ export class OfflineReplica {
   private readonly collected: CollectedRecords;
   /** The records that the delivered blocks needed. */
   readonly records: WalEntry[] = [];
+  /** The certificates among the records that confirm this host's results. P-15: the others prove only the order. */
+  readonly confirmations: FinalityCertificate[] = [];
   /** The highest height that a valid certificate shows to be committed. */
   certifiedHeight = 0;
   /** The highest delivered height that is committed. Later blocks are only previewed. */
@@ -196,6 +204,9 @@ export class OfflineReplica {
     if (certificate?.kind === "finality") delivery.restoreFinality(certificate.finality);
     instances.at(cut.height).implied = digest;
     this.tick();
+
+    const isConfirmed = certificate?.kind === "finality" && state.finalHeight === cut.height;
+    if (isConfirmed) this.confirmations.push(certificate.finality);
     return this.height === cut.height && !state.halted;
   }
 

@@ -43,6 +43,8 @@ export interface ReplicaConfig {
   readonly signer: DigestSigner;
   /** Y-1: the host keeps every block, so the replica never skips blocks by adopting a snapshot. */
   readonly archives?: true;
+  /** P-15: the height of a split whose program the operators will not change again. 0 names no split. */
+  readonly splitHeight?: number;
 }
 
 /** A transport peer, identified by its authenticated key. */

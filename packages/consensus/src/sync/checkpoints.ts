@@ -1,4 +1,4 @@
-import { bytesToKey, compareBytes, type Digest, type Nanos } from "@touchmark/core";
+import { bytesToKey, compareBytes, type Digest, equalBytes, must, type Nanos } from "@touchmark/core";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderEngine } from "../order/order-engine.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -47,7 +47,7 @@ export class Checkpoints {
   private readonly drafts = new Map<number, Draft>();
   private readonly pending = new Map<number, Snapshot>();
   /** The newest final snapshot, while the certificate of its own height is missing. */
-  private uncertified: Snapshot | undefined;
+  private uncertified: { readonly snapshot: Snapshot; readonly stateRoot: Digest } | undefined;
   /** In height order. */
   private served: readonly FinalSnapshot[] = [];
   private readonly fetchedAt = new WeakMap<FinalSnapshot, bigint>();
@@ -150,15 +150,23 @@ export class Checkpoints {
     const snapshot = this.pending.get(height);
     this.pending.delete(height);
     if (snapshot === undefined) return [];
+
     // Only the height's own certificate signs the snapshot.
-    this.uncertified = finality.height === height ? undefined : snapshot;
+    const { stateRoot } = must(this.context.state.executed.get(height), "the result of a final height");
+    this.uncertified = finality.height === height ? undefined : { snapshot, stateRoot };
     return this.uncertified === undefined ? [this.serve({ ...snapshot, finality })] : [];
   }
 
   /** Y-1: serves a snapshot whose certificate arrives after a later one has made its height final. */
   onLateCertificate(finality: FinalityCertificate): void {
-    if (this.uncertified?.manifest.height !== finality.height) return;
-    this.serve({ ...this.uncertified, finality });
+    if (this.uncertified?.snapshot.manifest.height !== finality.height) return;
+    const { snapshot, stateRoot } = this.uncertified;
+
+    // P-15: a certificate from abandoned votes would halt every replica that fetches the snapshot.
+    const signsSnapshot = finality.liveHash !== undefined && equalBytes(finality.liveHash, snapshot.digest);
+    if (!signsSnapshot || !equalBytes(finality.stateRoot, stateRoot)) return;
+
+    this.serve({ ...snapshot, finality });
     this.uncertified = undefined;
   }
 

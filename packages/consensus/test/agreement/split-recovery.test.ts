@@ -1,6 +1,12 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { FinalityCertificate, MessageOf, Params } from "../../src/index.ts";
+import {
+  type Block,
+  type FinalityCertificate,
+  type MessageOf,
+  OfflineReplica,
+  type Params,
+} from "../../src/index.ts";
 import { finalVoteDigest } from "../../src/protocol/signing.ts";
 import { assertOneChain, MS, signedTwice, submitMany } from "../support/cluster-checks.ts";
 import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
@@ -58,8 +64,8 @@ function abandonedCertificate(cluster: SmallCluster): FinalityCertificate {
 }
 
 /** A chain that has resumed after a split, and the certificate that the liar has kept. */
-function resumedCluster(): { readonly cluster: SmallCluster; readonly finality: FinalityCertificate } {
-  const cluster = splitCluster();
+function resumedCluster(params: Partial<Params> = {}) {
+  const cluster = splitCluster(params);
   const finality = abandonedCertificate(cluster);
   useFaultyProgramOn(cluster, [], 5n * MS);
   rollBackAndRestart(cluster);
@@ -75,6 +81,87 @@ function expectToFollowChain(cluster: SmallCluster, node: SmallNode): void {
 
   expect(node.halted).toBeUndefined();
   expect(Math.max(...node.finalAt.keys())).toBeGreaterThan(before);
+}
+
+/** The abandoned votes of two correct validators for the highest height that both signed, and one of the liar. */
+function highestAbandonedCertificate(cluster: SmallCluster, since: bigint): FinalityCertificate {
+  const liar = cluster.at(LIAR);
+  const votesOf = (index: number) =>
+    cluster
+      .at(index)
+      .sent.flatMap(({ at, message }) => (at >= since && message.kind === "final" ? [message] : []));
+  const matchOf = ({ height, view }: MessageOf<"final">) =>
+    votesOf(2).find((it) => it.height === height && it.view === view);
+
+  const vote = core.must(votesOf(0).findLast(matchOf), "a vote that two validators signed");
+  const lie = {
+    validator: core.must(finalsOf(liar)[0], "a vote").validator,
+    signature: liar.signer.sign(finalVoteDigest(CHAIN, vote)),
+  };
+  return { ...vote, signers: [vote, lie, core.must(matchOf(vote), "the matching vote")] };
+}
+
+/**
+ * The operators choose the correct program. The liar halts one validator with a certificate of the faulty one, and
+ * withholds its own FINALs while the other two sign later heights. It then holds a certificate for each program.
+ */
+function certifyBothPrograms() {
+  const cluster = splitCluster();
+  const [liar, halted] = [cluster.at(LIAR), cluster.at(3)];
+  const ofFaultyProgram = abandonedCertificate(cluster);
+  useFaultyProgramOn(cluster, []);
+  rollBackAndRestart(cluster);
+
+  const since = cluster.now;
+  cluster.inject(liar, halted, { kind: "finality", finality: ofFaultyProgram });
+  cluster.drops = (from, _to, { kind }) =>
+    from === halted || (from === liar && ["final", "finality", "block"].includes(kind));
+  runWithPayment(cluster);
+
+  const ofCorrectProgram = highestAbandonedCertificate(cluster, since);
+  expect(halted.halted).toContain("State divergence");
+  expect(ofCorrectProgram.height).toBeGreaterThan(SPLIT_HEIGHT);
+  cluster.drops = (from, to) => from === liar || to === liar;
+  return { cluster, ofFaultyProgram, ofCorrectProgram };
+}
+
+/** What a recovery from the loss of a quorum derives from one node's WAL. */
+function replayOffline(cluster: SmallCluster, node: SmallNode): OfflineReplica {
+  const resultAt = (height: number) => core.must(node.executed.get(height), "a stored result");
+  const execute = (block: Block) => resultAt(block.height);
+  const host = { verifier: cluster.signatures, resultAt, execute, preview: execute };
+
+  const bodies = [...cluster.bodies.values()].map(
+    (transaction) => ({ kind: "body", transaction, arrived: T0 }) as const,
+  );
+  const records = [...bodies, ...node.records.filter((it) => it.kind !== "checkpoint")];
+  return new OfflineReplica(node.config, { checkpoint: undefined, records }, host);
+}
+
+function nameSplit(cluster: SmallCluster, splitHeight: number): void {
+  for (const node of cluster.nodes) node.config = { ...node.config, splitHeight };
+}
+
+function correctNodes(cluster: SmallCluster): readonly SmallNode[] {
+  return cluster.nodes.filter((it) => it.index !== LIAR);
+}
+
+function sendToAll(cluster: SmallCluster, finality: FinalityCertificate): void {
+  for (const node of correctNodes(cluster))
+    cluster.inject(cluster.at(LIAR), node, { kind: "finality", finality });
+}
+
+/** The correct validators make new blocks final without the liar, and never report the certificate's root as final. */
+function expectToOutlast(cluster: SmallCluster, abandoned: FinalityCertificate): void {
+  runWithPayment(cluster);
+
+  for (const node of correctNodes(cluster)) {
+    expect(node.halted).toBeUndefined();
+    expect(Math.max(...node.finalAt.keys())).toBeGreaterThan(abandoned.height);
+    expect(node.archive.block(abandoned.height)?.finality.height).toBeGreaterThan(abandoned.height);
+    expect(signedTwice(node)).toEqual([]);
+  }
+  assertOneChain(cluster);
 }
 
 function rollBackAndRestart(cluster: SmallCluster): void {
@@ -160,6 +247,124 @@ describe("recovery from a split", () => {
     rollBackAndRestart(cluster);
     runWithPayment(cluster);
     expectResumed(cluster);
+  });
+
+  describe("if a liar holds a certificate for each program", () => {
+    /** The first certificate has made the operators change programs, and its height is final. */
+    function afterChangeOfProgram(splitHeight?: number) {
+      const { cluster, ofCorrectProgram } = certifyBothPrograms();
+      const withoutLiar = cluster.drops;
+      if (splitHeight !== undefined) nameSplit(cluster, splitHeight);
+      useFaultyProgramOn(cluster, [0, 1, 2, 3]);
+      rollBackAndRestart(cluster);
+
+      cluster.drops = (from, to, message) => withoutLiar(from, to, message) || message.kind === "preprepare";
+      cluster.run(cluster.now + SLOW_EXECUTION);
+      cluster.drops = withoutLiar;
+      for (const node of correctNodes(cluster)) expect(Math.max(...node.finalAt.keys())).toBe(SPLIT_HEIGHT);
+      return { cluster, finality: ofCorrectProgram };
+    }
+
+    test("P-15 the second certificate halts no replica that knows the split's height", () => {
+      const { cluster, finality } = afterChangeOfProgram(SPLIT_HEIGHT);
+
+      sendToAll(cluster, finality);
+
+      expectToOutlast(cluster, finality);
+    });
+
+    test.each([0, 2, 3])(
+      "P-15 the chain resumes if only validator %i gets the second certificate, and the view changes",
+      (index) => {
+        const { cluster, finality } = afterChangeOfProgram(SPLIT_HEIGHT);
+        const withoutLiar = cluster.drops;
+        const { view } = cluster.at(0).replica.leadership();
+
+        cluster.inject(cluster.at(LIAR), cluster.at(index), { kind: "finality", finality });
+        cluster.drops = (from, to, message) =>
+          withoutLiar(from, to, message) || (message.kind === "preprepare" && message.view === view);
+        runWithPayment(cluster);
+
+        expect(cluster.at(0).replica.leadership().view).toBeGreaterThan(view);
+        expectToOutlast(cluster, finality);
+      },
+    );
+
+    test("P-15 replicas that the second certificate has halted resume once they know the split's height", () => {
+      const { cluster, finality } = afterChangeOfProgram();
+      sendToAll(cluster, finality);
+      runWithPayment(cluster);
+      expect(cluster.at(0).halted).toContain(`State divergence after height ${finality.height} `);
+
+      nameSplit(cluster, SPLIT_HEIGHT);
+      for (const node of cluster.nodes) {
+        node.halted = undefined;
+        cluster.restart(node);
+      }
+
+      expectToOutlast(cluster, finality);
+    });
+
+    test("P-15 the operators can also keep their first choice", () => {
+      const { cluster, ofFaultyProgram } = certifyBothPrograms();
+
+      nameSplit(cluster, SPLIT_HEIGHT);
+      rollBackAndRestart(cluster);
+      sendToAll(cluster, ofFaultyProgram);
+
+      expectToOutlast(cluster, ofFaultyProgram);
+    });
+
+    test("P-15 a replica stores a repeated certificate of the abandoned program once", () => {
+      const { cluster, finality } = afterChangeOfProgram(SPLIT_HEIGHT);
+
+      for (let copy = 0; copy < 3; copy++) sendToAll(cluster, finality);
+      cluster.run(cluster.now + 2n * MS);
+
+      expect(storedCertificates(cluster.at(0)).filter((it) => it === finality.height)).toHaveLength(1);
+    });
+
+    test("P-15 K-5 a recovery that knows the split's height keeps the block, but not the abandoned certificate", () => {
+      const { cluster, finality } = afterChangeOfProgram();
+      sendToAll(cluster, finality);
+      runWithPayment(cluster);
+      const node = cluster.at(0);
+      expect(replayOffline(cluster, node).diagnosis).toContain("State divergence");
+
+      nameSplit(cluster, SPLIT_HEIGHT);
+      const replica = replayOffline(cluster, node);
+
+      expect(replica.diagnosis).toBeUndefined();
+      expect(replica.height).toBeGreaterThanOrEqual(finality.height);
+      expect(replica.confirmations.at(-1)?.height).toBe(SPLIT_HEIGHT);
+    });
+  });
+
+  test("P-15 a diverged replica that knows a split's height halts after the split's window, and reports no wrong root as final", () => {
+    const cluster = new SmallCluster(4);
+    const node = cluster.at(3);
+    nameSplit(cluster, SPLIT_HEIGHT);
+    cluster.restart(node);
+    cluster.drops = (_from, to, message) => to === node && message.kind === "final";
+    useFaultyProgramOn(cluster, [node.index]);
+
+    submitMany(cluster, 30, T0 + MS, 40n * MS);
+    cluster.run(T0 + 10n * core.SECOND);
+
+    expect(node.halted).toContain("State divergence");
+    expect(Math.max(...node.finalAt.keys())).toBeLessThan(SPLIT_HEIGHT);
+  });
+
+  test("P-15 Y-1 a replica does not serve its snapshot with the abandoned certificate", () => {
+    const { cluster, finality } = resumedCluster({ snapshotEvery: SPLIT_HEIGHT });
+    const [liar, node] = [cluster.at(LIAR), cluster.at(0)];
+    const { cut } = core.must(node.blocks.get(SPLIT_HEIGHT), "a block");
+
+    cluster.inject(liar, node, { kind: "block", cut, finality, batches: [] });
+    cluster.inject(liar, node, { kind: "getSnapshot", epoch: finality.epoch, height: core.Height.of(0) });
+    cluster.run(cluster.now + 10n * MS);
+
+    expect(node.sent.filter((it) => it.message.kind === "snapshot")).toEqual([]);
   });
 
   test.each([

@@ -68,7 +68,8 @@ export const CHAIN: consensus.Chain = { chainId: "small-cluster", hasher: native
 export interface SmallNode {
   readonly index: number;
   readonly signer: consensus.DigestSigner;
-  readonly config: consensus.ReplicaConfig;
+  /** A change takes effect at the next restart. */
+  config: consensus.ReplicaConfig;
   readonly archive: MemoryArchive;
   readonly key: consensus.ValidatorKey;
   replica: consensus.Replica;
@@ -174,6 +175,7 @@ export class SmallCluster {
   cost: (node: SmallNode, input: consensus.Input) => bigint = () => 0n;
   /** A node in place of an event means that the node handles the oldest event of its backlog. */
   private readonly queue = new EventQueue<Event | SmallNode>();
+  readonly signatures: core.SignatureVerifier;
   readonly verifier: consensus.MessageVerifier;
   /** All recipients share one message object, so it is verified once. */
   private readonly verified = new WeakMap<consensus.Message, consensus.Verified>();
@@ -204,7 +206,8 @@ export class SmallCluster {
     this.queueDelay = options.queueDelay ?? 0n;
     this.execution = () => options.execution ?? 0n;
     const committeeOf = (epoch: core.Epoch) => new consensus.Committee(epoch, keys);
-    this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, simulated ?? nativeVerifier);
+    this.signatures = simulated ?? nativeVerifier;
+    this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, this.signatures);
     this.nodes = signers.map((signer, index) =>
       createNode(
         index,

@@ -282,6 +282,7 @@ export class TouchmarkNode {
         params,
         genesis: executor.genesis,
         signer,
+        splitHeight: config["consensus.split-height"],
         ...(this.snapshots.needsEveryBlock && { archives: true }),
       },
       fork,

@@ -152,6 +152,14 @@ export const SETTINGS = {
     defaultValue: "",
     description: "A file that replaces the consensus protocol, for research. Every node needs the same one",
   },
+  "consensus.split-height": {
+    kind: "integer",
+    defaultValue: 0,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    description:
+      "The height of a split. A certificate for another state root near it does not halt the node. 0 names no split",
+  },
   "recovery.key": {
     kind: "text",
     pattern: /^(?:[0-9a-f]{64})?$/,

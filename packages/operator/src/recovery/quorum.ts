@@ -112,8 +112,9 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
   }
 
   const { rules } = await loadFork(config["consensus.protocol"]);
+  const replay = { ...options, rules, splitHeight: config["consensus.split-height"] };
   for (;;) {
-    const node = await StoppedNode.open(paths, config["storage.history"], { ...options, rules });
+    const node = await StoppedNode.open(paths, config["storage.history"], replay);
     try {
       const run = new RecoveryRun(options, paths, node);
       if ((await run.advance()) !== "repeat") return run.finish();

@@ -85,6 +85,8 @@ export interface ReplayOptions {
   readonly params?: Partial<Params>;
   /** The rules of the fork that the chain runs, if any. */
   readonly rules?: Rules | undefined;
+  /** P-15: the setting `consensus.split-height`. */
+  readonly splitHeight?: number;
   /** N-732: if a long chain has no checkpoint, derive one from all of its blocks. */
   readonly fromGenesis?: boolean;
 }
@@ -94,6 +96,7 @@ export class StoppedNode {
   readonly params: Params;
   private readonly fromGenesis: boolean;
   private readonly rules: Rules | undefined;
+  private readonly splitHeight: number;
   private readonly paths: HomePaths;
   private readonly executor: BlockExecutor;
   private readonly wal: RecoveredWal;
@@ -107,6 +110,7 @@ export class StoppedNode {
   private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, options: ReplayOptions) {
     this.fromGenesis = options.fromGenesis === true;
     this.rules = options.rules;
+    this.splitHeight = options.splitHeight ?? 0;
     this.paths = paths;
     this.executor = executor;
     this.previewed = new PreviewState(executor);
@@ -155,6 +159,12 @@ export class StoppedNode {
   hasBlock({ height, digest }: Pick<FinalBody, "height" | "digest">): boolean {
     const block = this.executor.store.blocks.block(height);
     return block !== undefined && equalBytes(block.digest, digest);
+  }
+
+  /** P-15: a certificate from abandoned votes has this node's block, but another state root. */
+  private hasResult(finality: FinalBody): boolean {
+    if (!this.hasBlock(finality)) return false;
+    return equalBytes(this.executor.store.outcome(finality.height).stateRoot, finality.stateRoot);
   }
 
   /** Also true after a rollback, which keeps the certificates and cuts of final blocks. */
@@ -271,7 +281,7 @@ export class StoppedNode {
       it.epoch < openEpoch && !this.isLatestSet(it) ? undefined : targetOf(it),
     );
 
-    for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
+    for (const finality of replica.confirmations) executor.store.storeFinality(finality);
     executor.store.flush();
     return replica;
   }
@@ -281,7 +291,7 @@ export class StoppedNode {
     return records.reduce((open, it) => {
       if (it.kind === "cut" && it.cut.recovery !== undefined) return Math.max(open, it.epoch + 1);
       const isEnd = it.kind === "finality" && it.finality.nextValidatorsHash !== undefined;
-      return isEnd && this.hasBlock(it.finality) ? Math.max(open, it.finality.epoch + 1) : open;
+      return isEnd && this.hasResult(it.finality) ? Math.max(open, it.finality.epoch + 1) : open;
     }, 0);
   }
 
@@ -304,7 +314,7 @@ export class StoppedNode {
     targetOf?: (committee: Committee) => Position | undefined,
   ): OfflineReplica {
     const { chain, genesis } = this.start;
-    const { executor, params, checkpoint } = this;
+    const { executor, params, checkpoint, splitHeight } = this;
 
     const host = {
       verifier: nativeVerifier,
@@ -323,7 +333,7 @@ export class StoppedNode {
           : this.previewed.execute(block, this.bodiesOf(block)),
     };
 
-    const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
+    const config = { chain, params, genesis, signer: nativeSigner(OBSERVER), splitHeight };
     const replica = new OfflineReplica(config, { checkpoint, records }, host, targetOf);
     if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);
     return replica;
