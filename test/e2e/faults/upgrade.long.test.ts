@@ -115,20 +115,27 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
   });
 });
 
-test("N-371 a release that crashes on every validator at the activation is replaced, and no final block is lost", async () => {
+test("N-371 a release that crashes at the activation is replaced, and no final block is lost", async () => {
   const upgrade = await UpgradeNetwork.create();
   const { network } = upgrade;
   const [faulty, fixed] = [await buildTestArchive("faulty"), await buildTestArchive("next")];
+  const hasCrashed = (node: number) => network.errorsOf(node).some((it) => it.includes(BUG_MESSAGE));
+  const errors = (node: number) => (hasCrashed(node) ? [BUG_MESSAGE] : []);
 
-  await upgrade.run({ clients: 2, errors: () => [BUG_MESSAGE] }, async (business) => {
+  await upgrade.run({ clients: 2, errors }, async (business) => {
     // The version waits for the last validator, so the crash cannot interrupt the vote.
     await upgrade.install(faulty, [0, 1, 2]);
     await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     await upgrade.stop(3);
     network.startWith(3, faulty);
-    for (const node of network.validators) {
-      expect(await network.exitCodeOf(node)).toBe(EXIT_INTERNAL);
-    }
+
+    // Once two validators have crashed, the others may never learn that the block is committed, and keep running.
+    const exitCodes: (number | null)[] = [];
+    for (const node of network.validators) void network.exitCodeOf(node).then((it) => exitCodes.push(it));
+    await network.until("two crashes", () => exitCodes.length >= 2);
+    expect(new Set(exitCodes)).toEqual(new Set([EXIT_INTERNAL]));
+
+    for (const node of network.validators) await network.kill(node);
     for (const node of network.validators) network.startWith(node, fixed);
     await upgrade.untilActive(NEXT_VERSION);
     await expectRulesOf(NEXT_VERSION, business, 0);
