@@ -3,10 +3,14 @@ import { TestNetwork } from "../../support/network.ts";
 import { bundleOf, NODE_SOURCE, SPLITTING_AMOUNT } from "./support/next-release.ts";
 import { FAULTY, SplitRunbook } from "./support/split-runbook.ts";
 
+/** P-15: the setting covers this many heights from the split on. */
+const WINDOW = 4;
+
 afterEach(() => TestNetwork.stopAll());
 
 test("P-15 N-538 N-731 after a payment splits four validators, the runbook resumes the chain with every final block", async () => {
-  const network = await TestNetwork.create({ hasFastPeriods: true, flags: ["--index-enabled", "false"] });
+  const flags = ["--index-enabled", "false", "--p2p-max-followers", "1"];
+  const network = await TestNetwork.create({ hasFastPeriods: true, flags });
   const faulty = await bundleOf("splitsAtPayment", NODE_SOURCE, network.directory);
   const runbook = new SplitRunbook(network, network.main);
   for (const node of network.validators)
@@ -31,6 +35,23 @@ test("P-15 N-538 N-731 after a payment splits four validators, the runbook resum
     status: "ok",
     height: finalHeight + 1,
   });
+
+  // A follower that names the split outlasts its certificates, but still halts if its program is wrong.
+  const follower = await network.addNode(network.validators);
+  network.startWith(follower, { main: faulty }, "--consensus-split-height", `${finalHeight + 1}`);
+  await network.healthy(follower);
+  await network.until(
+    "the follower's last final block",
+    async () => (await network.heightOf(follower)) === finalHeight,
+  );
+  const haltedAt = () => /State divergence after height (\d+)/.exec(network.outputOf(follower))?.[1];
+  await network.until("the follower's halt", async () => {
+    await network.pay(0);
+    return haltedAt() !== undefined;
+  });
+  expect(Number(haltedAt())).toBeGreaterThan(finalHeight + WINDOW);
+  expect(await network.heightOf(follower)).toBe(finalHeight);
+  await network.kill(follower);
 
   await runbook.rotateKey();
   await network.kill(2, "SIGTERM");

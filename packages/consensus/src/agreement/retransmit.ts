@@ -111,6 +111,14 @@ export class Resend {
 
     const finality = state.newestFinality;
     if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
+
+    // P-15: an abandoned certificate opens no peer's window, so peers also need the last one that made a height final.
+    const { finality: confirmed, finalHeight, highestFinalHeight, executedHeight } = state;
+    const isAbandoned = highestFinalHeight > finalHeight && highestFinalHeight <= executedHeight;
+    if (isAbandoned && confirmed !== undefined) {
+      state.out.broadcast({ kind: "finality", finality: confirmed });
+    }
+
     if (state.observing) return;
     if (!state.viewActive && this.context.views.ownViewChange !== undefined) {
       state.out.broadcast(this.context.views.ownViewChange);

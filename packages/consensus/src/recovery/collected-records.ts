@@ -41,9 +41,12 @@ export class CollectedRecords {
   constructor(chain: Chain, messages: MessageVerifier, records: readonly WalEntry[]) {
     this.messages = messages;
     // Finality certificates come last, so that they replace the commit certificates of their heights.
+    // P-15: the operators' certificate of an epoch's last height also replaces one from abandoned votes.
+    const finalities = records.filter((it) => it.kind === "finality");
     this.certificates = [
       ...records.filter((it) => it.kind === "committed"),
-      ...records.filter((it) => it.kind === "finality"),
+      ...finalities.filter((it) => it.finality.recovery === undefined),
+      ...finalities.filter((it) => it.finality.recovery !== undefined),
     ];
     this.prepareCertificates = records.flatMap((it) => (it.kind === "certificate" ? it.certificate : []));
     const batches = records.flatMap((it) => (it.kind === "batch" ? it.batch : []));

@@ -2,12 +2,14 @@ import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import {
   type Block,
+  type FinalBody,
   type FinalityCertificate,
   type MessageOf,
   OfflineReplica,
   type Params,
+  type WalEntry,
 } from "../../src/index.ts";
-import { finalVoteDigest } from "../../src/protocol/signing.ts";
+import { endorsementDigest, finalVoteDigest, recoveryVoteDigest } from "../../src/protocol/signing.ts";
 import { assertOneChain, MS, signedTwice, submitMany } from "../support/cluster-checks.ts";
 import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
@@ -105,7 +107,7 @@ function highestAbandonedCertificate(cluster: SmallCluster, since: bigint): Fina
  * The operators choose the correct program. The liar halts one validator with a certificate of the faulty one, and
  * withholds its own FINALs while the other two sign later heights. It then holds a certificate for each program.
  */
-function certifyBothPrograms() {
+function certifyBothPrograms(laterPayments = 0) {
   const cluster = splitCluster();
   const [liar, halted] = [cluster.at(LIAR), cluster.at(3)];
   const ofFaultyProgram = abandonedCertificate(cluster);
@@ -116,6 +118,7 @@ function certifyBothPrograms() {
   cluster.inject(liar, halted, { kind: "finality", finality: ofFaultyProgram });
   cluster.drops = (from, _to, { kind }) =>
     from === halted || (from === liar && ["final", "finality", "block"].includes(kind));
+  submitLater(cluster, laterPayments);
   runWithPayment(cluster);
 
   const ofCorrectProgram = highestAbandonedCertificate(cluster, since);
@@ -126,7 +129,11 @@ function certifyBothPrograms() {
 }
 
 /** What a recovery from the loss of a quorum derives from one node's WAL. */
-function replayOffline(cluster: SmallCluster, node: SmallNode): OfflineReplica {
+function replayOffline(
+  cluster: SmallCluster,
+  node: SmallNode,
+  supplied: readonly WalEntry[] = [],
+): OfflineReplica {
   const resultAt = (height: number) => core.must(node.executed.get(height), "a stored result");
   const execute = (block: Block) => resultAt(block.height);
   const host = { verifier: cluster.signatures, resultAt, execute, preview: execute };
@@ -134,8 +141,23 @@ function replayOffline(cluster: SmallCluster, node: SmallNode): OfflineReplica {
   const bodies = [...cluster.bodies.values()].map(
     (transaction) => ({ kind: "body", transaction, arrived: T0 }) as const,
   );
-  const records = [...bodies, ...node.records.filter((it) => it.kind !== "checkpoint")];
+  const records = [...bodies, ...node.records.filter((it) => it.kind !== "checkpoint"), ...supplied];
   return new OfflineReplica(node.config, { checkpoint: undefined, records }, host);
+}
+
+/** K-5: the certificate that a recovery gives an epoch's last height. Each validator key is its own recovery key. */
+function operatorsCertificate(cluster: SmallCluster, body: FinalBody): FinalityCertificate {
+  const round = core.View.of(0);
+  const nodes = correctNodes(cluster);
+  const signers = nodes.map((node) => ({
+    validator: core.must(finalsOf(node)[0], "a vote").validator,
+    signature: node.signer.sign(recoveryVoteDigest(CHAIN, "precommit", round, body)),
+  }));
+  const keys = nodes.map(({ key, signer }) => ({
+    key,
+    endorsement: signer.sign(endorsementDigest(CHAIN, key)),
+  }));
+  return { ...body, signers, recovery: { round, keys } };
 }
 
 function nameSplit(cluster: SmallCluster, splitHeight: number): void {
@@ -175,6 +197,11 @@ function rollBackAndRestart(cluster: SmallCluster): void {
 function runWithPayment(cluster: SmallCluster): void {
   cluster.submit(cluster.now + 3n * core.SECOND, `payment at ${cluster.now}`);
   cluster.run(cluster.now + 10n * core.SECOND);
+}
+
+function submitLater(cluster: SmallCluster, count: number): void {
+  for (let i = 1; i <= count; i++)
+    cluster.submit(cluster.now + BigInt(i) * core.SECOND, `later payment ${i}`);
 }
 
 function expectResumed(cluster: SmallCluster): void {
@@ -301,6 +328,26 @@ describe("recovery from a split", () => {
         node.halted = undefined;
         cluster.restart(node);
       }
+
+      expectToOutlast(cluster, finality);
+    });
+
+    test("P-15 the chain resumes if the only holder of the first certificate gets one for the window's last height", () => {
+      const { cluster, ofCorrectProgram: finality } = certifyBothPrograms(6);
+      expect(finality.height).toBe(SPLIT_HEIGHT + cluster.at(0).config.params.window - 1);
+      expect(finalHeights(cluster)).toEqual(cluster.nodes.map(() => SPLIT_HEIGHT - 1));
+      const [withoutLiar, first] = [cluster.drops, cluster.at(3)];
+      nameSplit(cluster, SPLIT_HEIGHT);
+      useFaultyProgramOn(cluster, [0, 1, 2, 3]);
+
+      // The other validators are not connected yet.
+      cluster.drops = () => true;
+      rollBackAndRestart(cluster);
+      cluster.run(cluster.now + 100n * MS);
+      cluster.inject(cluster.at(LIAR), first, { kind: "finality", finality });
+      cluster.run(cluster.now + 100n * MS);
+      cluster.drops = withoutLiar;
+      runWithPayment(cluster);
 
       expectToOutlast(cluster, finality);
     });
@@ -446,6 +493,24 @@ describe("recovery from a split", () => {
 
     expect(finalHeights(cluster)).toEqual(cluster.nodes.map(() => SPLIT_HEIGHT - 1));
     expect([2, 3].flatMap((it) => finalsOf(cluster.at(it), restartedAt))).toEqual([]);
+  });
+
+  test("P-15 K-5 the abandoned certificate of an epoch's last height does not hide the operators' certificate", () => {
+    const cluster = splitCluster({ epochHeights: SPLIT_HEIGHT });
+    const abandoned: WalEntry = { kind: "finality", finality: abandonedCertificate(cluster) };
+    useFaultyProgramOn(cluster, []);
+    nameSplit(cluster, SPLIT_HEIGHT);
+    rollBackAndRestart(cluster);
+    runWithPayment(cluster);
+    const node = cluster.at(0);
+    const body = core.must(replayOffline(cluster, node, [abandoned]).uncertifiedEpochEnd, "an epoch's end");
+    const certified: WalEntry = { kind: "finality", finality: operatorsCertificate(cluster, body) };
+
+    for (const supplied of [[certified], [abandoned, certified], [certified, abandoned]]) {
+      const replica = replayOffline(cluster, node, supplied);
+      expect(replica.uncertifiedEpochEnd).toBeUndefined();
+      expect(replica.confirmations.at(-1)).toBe(certified.finality);
+    }
   });
 
   test("P-7 P-15 a restarted validator resends a FINAL that its result confirms", () => {
