@@ -40,6 +40,16 @@ test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart res
   lanes.admit(keyOf(-1), { seq: core.Seq.of(0), digest, key: "", head: genesis.time });
   state.delivered = { ...state.delivered, height: core.Height.of(1) };
   checkpoints.delivered({ ...state.delivered, parent: digest, tips: [] }, engine, 0, 0);
+  state.executed.set(1, {
+    height: core.Height.of(1),
+    stateRoot: digest,
+    nextTimerDue: undefined,
+    nextValidators: undefined,
+    nextSettings: state.settings,
+    joiners: [],
+    suspends: false,
+    admission: { accepts: () => true },
+  });
   checkpoints.executed(1);
   const finality = { ...world.finality(1), height: core.Height.of(1) };
   const [finalSnapshot] = checkpoints.markFinal(1, finality);
