@@ -48,6 +48,7 @@ test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart res
     nextSettings: state.settings,
     joiners: [],
     suspends: false,
+    suspended: [],
     admission: { accepts: () => true },
   });
   checkpoints.executed(1);
