@@ -249,25 +249,6 @@ describe("an agreement about an order", () => {
     });
   });
 
-  test("I-21 a financed order's amendment whose price and shipping exceed the largest amount is refused without a fault", () => {
-    const deal = new Deal();
-    plantRole(deal.ledger, "Max", "financier");
-    const loan = { amount: 1_000, repayment: 1_000, lateInterest: { bpsPerYear: 0, capBps: 0 } };
-    deal.mustSend("Mia", {
-      kind: "advance.request",
-      order: deal.id,
-      financier: deal.ledger.id("Max"),
-      ...loan,
-    });
-    const order = deal.order(deal.id);
-    const charges = { shipping: amount(500), taxBps: 0 };
-    deal.ledger.plant(orders, deal.id, { ...order, terms: { ...order.terms, charges } });
-
-    const proposal = deal.amendment({ quantity: 1, unitPrice: Number.MAX_SAFE_INTEGER });
-
-    expect(deal.trySend("Mia", deal.op("order.propose", proposal))).toBe("OVERFLOW");
-  });
-
   test("I-21 a clerk that confirms a late order counts the price less the penalty", () => {
     const deal = new Deal({ lateCapBps: 100 }).make().late().ship().receive();
     const cost = 2 * UNIT_PRICE - 2_000;

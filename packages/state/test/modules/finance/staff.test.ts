@@ -2,10 +2,11 @@ import { DAY } from "@touchmark/core";
 import { BPS } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { makerShare } from "../../../src/modules/trade/orders/terms.ts";
+import { orders } from "../../../src/records/orders.ts";
 import { approverOf, expectCost, invoiced, REFUSED } from "../../staff/approver.ts";
 import { Member } from "../../staff/member.ts";
 import { type Deal, UNIT_PRICE } from "../../staff/order-states.ts";
-import { free } from "../../support/money.ts";
+import { amount, free } from "../../support/money.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { FinancedDeal, REPAYMENT } from "./staff.ts";
 
@@ -114,4 +115,15 @@ test("I-21 a maker proposes a settlement that repays its advance at no cost", ()
   const deal = new FinancedDeal().borrow().make();
 
   expectCost(deal, "Mia", deal.op("order.propose", deal.settlement()), 0);
+});
+
+test("I-21 a financed order's amendment whose price and shipping exceed the largest amount is refused without a fault", () => {
+  const deal = new FinancedDeal().borrow();
+  const order = deal.order(deal.id);
+  const charges = { shipping: amount(500), taxBps: 0 };
+  deal.ledger.plant(orders, deal.id, { ...order, terms: { ...order.terms, charges } });
+
+  const proposal = deal.amendment({ quantity: 1, unitPrice: Number.MAX_SAFE_INTEGER });
+
+  expect(deal.trySend("Mia", deal.op("order.propose", proposal))).toBe("OVERFLOW");
 });
