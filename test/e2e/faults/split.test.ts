@@ -36,7 +36,7 @@ test("P-15 N-538 N-731 after a payment splits four validators, the runbook resum
     height: finalHeight + 1,
   });
 
-  // A follower that names the split outlasts its certificates, but still halts if its program is wrong.
+  // A follower with the wrong program ignores the certificates near the named split, and halts at a later one.
   const follower = await network.addNode(network.validators);
   network.startWith(follower, { main: faulty }, "--consensus-split-height", `${finalHeight + 1}`);
   await network.healthy(follower);

@@ -334,7 +334,7 @@ export class Delivery {
     const { highestFinalHeight, params } = this.context.state;
     const own = body ?? this.finalBodyAt(height);
     if (own === undefined || isSameState(own, finality)) return false;
-    if (this.isInSettledSplit(own, finality)) return true;
+    if (this.isNearNamedSplit(own, finality)) return true;
 
     this.firstContradicted = Math.min(this.firstContradicted ?? height, height);
     const contradictedHeights = height - this.firstContradicted + 1;
@@ -342,16 +342,17 @@ export class Delivery {
   }
 
   /**
-   * P-15: one liar can hold a certificate for each program, and halt the replicas under either. The operators end
-   * that by naming the split. The certificate still proves the order, so it can remain the highest one.
+   * P-15: one dishonest validator can hold a certificate for each program, and halt the replicas under either.
+   * Operators prevent that by naming the split. The certificate still proves the order, so it can remain the highest.
    */
-  private isInSettledSplit(own: FinalBody, finality: FinalityCertificate): boolean {
+  private isNearNamedSplit(own: FinalBody, finality: FinalityCertificate): boolean {
     const { config, params } = this.context.state;
     const { splitHeight = 0 } = config;
     if (splitHeight === 0) return false;
 
     const isSameBlock = equalBytes(own.blockHash, finality.blockHash);
-    return isSameBlock && Math.abs(finality.height - splitHeight) < params.window;
+    const isNear = Math.abs(finality.height - splitHeight) < params.window;
+    return isSameBlock && isNear;
   }
 
   /** Advances to the highest height that has a finality certificate and has been executed locally. */

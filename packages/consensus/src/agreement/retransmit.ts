@@ -103,6 +103,15 @@ export class Resend {
     return true;
   }
 
+  /** P-15: an abandoned certificate makes no height final. Peers therefore also need the last one that did. */
+  private resendConfirmedFinality(): void {
+    const { finality, finalHeight, highestFinalHeight, executedHeight, out } = this.context.state;
+
+    // An executed height with a certificate stays unfinalized only if the certificate contradicts its result.
+    const isHighestAbandoned = highestFinalHeight > finalHeight && highestFinalHeight <= executedHeight;
+    if (isHighestAbandoned && finality !== undefined) out.broadcast({ kind: "finality", finality });
+  }
+
   private retransmit(): void {
     const { state } = this.context;
     const { isResent, repeatsNewView } = state.rules.agreement;
@@ -111,13 +120,7 @@ export class Resend {
 
     const finality = state.newestFinality;
     if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
-
-    // P-15: an abandoned certificate opens no peer's window, so peers also need the last one that made a height final.
-    const { finality: confirmed, finalHeight, highestFinalHeight, executedHeight } = state;
-    const isAbandoned = highestFinalHeight > finalHeight && highestFinalHeight <= executedHeight;
-    if (isAbandoned && confirmed !== undefined) {
-      state.out.broadcast({ kind: "finality", finality: confirmed });
-    }
+    this.resendConfirmedFinality();
 
     if (state.observing) return;
     if (!state.viewActive && this.context.views.ownViewChange !== undefined) {

@@ -174,7 +174,7 @@ function sendToAll(cluster: SmallCluster, finality: FinalityCertificate): void {
 }
 
 /** The correct validators make new blocks final without the liar, and never report the certificate's root as final. */
-function expectToOutlast(cluster: SmallCluster, abandoned: FinalityCertificate): void {
+function expectResumedDespite(cluster: SmallCluster, abandoned: FinalityCertificate): void {
   runWithPayment(cluster);
 
   for (const node of correctNodes(cluster)) {
@@ -297,7 +297,7 @@ describe("recovery from a split", () => {
 
       sendToAll(cluster, finality);
 
-      expectToOutlast(cluster, finality);
+      expectResumedDespite(cluster, finality);
     });
 
     test.each([0, 2, 3])(
@@ -313,7 +313,7 @@ describe("recovery from a split", () => {
         runWithPayment(cluster);
 
         expect(cluster.at(0).replica.leadership().view).toBeGreaterThan(view);
-        expectToOutlast(cluster, finality);
+        expectResumedDespite(cluster, finality);
       },
     );
 
@@ -329,7 +329,7 @@ describe("recovery from a split", () => {
         cluster.restart(node);
       }
 
-      expectToOutlast(cluster, finality);
+      expectResumedDespite(cluster, finality);
     });
 
     test("P-15 the chain resumes if the only holder of the first certificate gets one for the window's last height", () => {
@@ -349,7 +349,7 @@ describe("recovery from a split", () => {
       cluster.drops = withoutLiar;
       runWithPayment(cluster);
 
-      expectToOutlast(cluster, finality);
+      expectResumedDespite(cluster, finality);
     });
 
     test("P-15 the operators can also keep their first choice", () => {
@@ -359,7 +359,7 @@ describe("recovery from a split", () => {
       rollBackAndRestart(cluster);
       sendToAll(cluster, ofFaultyProgram);
 
-      expectToOutlast(cluster, ofFaultyProgram);
+      expectResumedDespite(cluster, ofFaultyProgram);
     });
 
     test("P-15 a replica stores a repeated certificate of the abandoned program once", () => {

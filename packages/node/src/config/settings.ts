@@ -158,7 +158,7 @@ export const SETTINGS = {
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
     description:
-      "The height of a split. A certificate for another state root near it does not halt the node. 0 names no split",
+      "Height at which the validators' state roots differed, or 0. Set it only as docs/guide/split-recovery.md says",
   },
   "recovery.key": {
     kind: "text",

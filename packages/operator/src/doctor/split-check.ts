@@ -64,7 +64,7 @@ function nextStep({ roots, certifiedRoot }: Compared, { status }: Overview, shel
     return fix(`Keep this node's program, and restart the node. The others follow ${RUNBOOK}.`);
   }
 
-  const advice = `Stop this node, install the program that computes the certified root, and roll back (step 3 of ${RUNBOOK}). Then start the node. If the validators have already rolled back, follow that guide's section "If a certificate appears after the rollback" instead.`;
+  const advice = `If the validators have already rolled back, follow "If a certificate appears after the rollback" in ${RUNBOOK}. Otherwise stop this node, install the program that computes the certified root, and roll back (step 3). Then start the node.`;
   return fix(advice, ...rollback);
 }
 
