@@ -1,4 +1,4 @@
-import { bytesToKey, Duration, Nanos, SECOND } from "@touchmark/core";
+import { bytesToKey, type Duration, Nanos, SECOND } from "@touchmark/core";
 import type { HeldBatch, Lane, LanePosition } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
@@ -6,6 +6,7 @@ import type { ValidatorKey } from "../protocol/committee.ts";
 import { BATCH_IDS_MAX, type BatchId, type Cut, type Tip } from "../protocol/messages.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
+import type { Backoff } from "./backoff.ts";
 import type { OpenCut } from "./open-chain.ts";
 
 /** Lower than every batch sequence number. */
@@ -52,6 +53,7 @@ interface LaneOffers {
 export interface InclusionContext {
   readonly state: ReplicaState;
   readonly lanes: LaneSet;
+  readonly backoff: Pick<Backoff, "failedViews" | "inclusionDelay">;
 }
 
 /**
@@ -62,8 +64,6 @@ export interface InclusionContext {
 export class Inclusion {
   private readonly context: InclusionContext;
   private readonly offersByLane = new Map<Lane, LaneOffers>();
-  /** The inclusion delay. Doubles after each failed view, and halves every `backoffDecayHeights` heights. */
-  private delay: Duration;
   /** Incremented on every change that invalidates `nextOfferCache`. */
   private version = 0;
   /** Cached because `nextOffer` is read after every input. */
@@ -71,29 +71,21 @@ export class Inclusion {
   private lastOfferAt = 0n;
   private lastProposalAt: Nanos;
   private pauses: readonly Pause[] = [];
-  private lastDelayChangeHeight = 0;
-  private failedViews = 0;
   /** After 2n failed views at one height, the inclusion rule is waived until this height. */
   private waivedUntil = -1;
 
   constructor(context: InclusionContext) {
     this.context = context;
-    this.delay = context.state.params.inclusionDelay;
     this.lastProposalAt = context.state.now;
   }
 
-  get inclusionDelay(): Duration {
-    return this.delay;
+  private get delay(): Duration {
+    return this.context.backoff.inclusionDelay;
   }
 
   /** A proposal usually covers a batch within this time, which makes an offer unnecessary. */
   private get offerDelay(): bigint {
     return this.delay / 4n + this.context.state.batching.extension;
-  }
-
-  resetDelay(): void {
-    this.version++;
-    this.delay = this.context.state.params.inclusionDelay;
   }
 
   enterView(): void {
@@ -112,22 +104,15 @@ export class Inclusion {
   viewFailed(): void {
     this.version++;
     const { params, committee, delivered } = this.context.state;
-    this.delay = Duration.of(minTime(this.delay * 2n, params.inclusionDelayMax));
-    this.failedViews++;
-    if (this.failedViews >= 2 * committee.n) this.waivedUntil = delivered.height + params.backoffDecayHeights;
-    this.lastDelayChangeHeight = delivered.height;
+    const { failedViews } = this.context.backoff;
+    if (failedViews >= 2 * committee.n) this.waivedUntil = delivered.height + params.backoffDecayHeights;
   }
 
   onDelivered(): void {
     this.version++;
-    const { params, delivered } = this.context.state;
-    this.failedViews = 0;
     for (const [lane, { offered }] of this.offersByLane) {
       while ((offered[0]?.seq ?? Number.POSITIVE_INFINITY) <= lane.settled.seq) offered.shift();
     }
-    if (delivered.height - this.lastDelayChangeHeight < params.backoffDecayHeights) return;
-    this.lastDelayChangeHeight = delivered.height;
-    this.delay = Duration.of(maxTime(this.delay / 2n, params.inclusionDelay));
   }
 
   private offersFor(lane: Lane): LaneOffers {

@@ -1,10 +1,11 @@
-import { type Digest, Duration, Height, Nanos } from "@touchmark/core";
+import { type Digest, Height, Nanos } from "@touchmark/core";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
-import { maxTime, minTime } from "../protocol/time.ts";
+import { maxTime } from "../protocol/time.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
+import type { Backoff } from "./backoff.ts";
 import type { Instances } from "./instance.ts";
 import { isPermanentlyUseful, isUseful, type OpenChain } from "./open-chain.ts";
 
@@ -51,6 +52,7 @@ export interface PacemakerContext {
   readonly lanes: LaneSet;
   readonly clocks: PeerClocks;
   readonly instances: Instances;
+  readonly backoff: Pick<Backoff, "viewTimeout">;
   readonly open: Pick<OpenChain, "candidate" | "discard">;
 }
 
@@ -60,18 +62,15 @@ export interface PacemakerContext {
  */
 export class Pacemaker {
   private readonly context: PacemakerContext;
-  private timeout: Duration;
   private deadline: Nanos | undefined;
   /** The part of the deadline that is due to local lag (P-9) or a backlog. */
   private grace = 0n;
-  private lastTimeoutChangeHeight = 0;
   private prospect: (Prospect & { readonly versions: Versions }) | undefined;
   /** The prospect is not recomputed before this time. */
   private nextCheckAt = 0n;
 
   constructor(context: PacemakerContext) {
     this.context = context;
-    this.timeout = context.state.params.viewTimeout;
   }
 
   get deadlineAt(): Nanos | undefined {
@@ -95,7 +94,7 @@ export class Pacemaker {
   private newDeadline(): Nanos {
     const { lag, now } = this.context.state;
     this.grace = lag.grace(now);
-    return Nanos.of(now + this.timeout + this.grace);
+    return Nanos.of(now + this.context.backoff.viewTimeout + this.grace);
   }
 
   /** P-9: lag that began after the timer started counts too, because the awaited messages may be queued. */
@@ -118,13 +117,7 @@ export class Pacemaker {
   }
 
   viewLeft(): void {
-    this.timeout = Duration.of(minTime(this.timeout * 2n, this.context.state.params.viewTimeoutMax));
     this.deadline = undefined;
-    this.lastTimeoutChangeHeight = this.context.state.delivered.height;
-  }
-
-  resetTimeout(): void {
-    this.timeout = this.context.state.params.viewTimeout;
   }
 
   viewEntered(): void {
@@ -132,14 +125,10 @@ export class Pacemaker {
     this.nextCheckAt = 0n;
   }
 
-  /** A doubled timeout is kept after progress resumes, and halves every `backoffDecayHeights` heights. */
   onDelivered(): void {
-    const { now, params, delivered } = this.context.state;
+    const { now, params } = this.context.state;
     this.restart();
     this.nextCheckAt = now + params.viewTimeout / CHECKS_PER_TIMEOUT;
-    if (delivered.height - this.lastTimeoutChangeHeight < params.backoffDecayHeights) return;
-    this.lastTimeoutChangeHeight = delivered.height;
-    this.timeout = Duration.of(maxTime(this.timeout / 2n, params.viewTimeout));
   }
 
   /** Starts or stops the timer. Returns true for as long as the timer is expired. */

@@ -10,8 +10,8 @@ import type { Voting } from "./voting.ts";
 type NewView = MessageOf<"newView">;
 
 export interface ViewListener {
-  /** Called after this replica leaves a view. */
-  left(): void;
+  /** Called after this replica leaves this view. */
+  left(view: View): void;
   /** Called after this replica accepts a NEW-VIEW. */
   entered(): void;
 }
@@ -70,12 +70,13 @@ export class ViewChanger {
   leaveFor(view: View, reason: string): void {
     const { state } = this.context;
     if (view <= state.view || state.halted) return;
+    const previous = state.view;
     state.view = view;
     state.viewActive = false;
     this.chosen.clear();
     state.out.observe({ kind: "viewChange", view, reason });
     if (state.self !== undefined) this.sendViewChange(state.self);
-    this.listener.left();
+    this.listener.left(previous);
   }
 
   private sendViewChange(self: ValidatorIndex): void {

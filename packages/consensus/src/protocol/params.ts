@@ -39,7 +39,7 @@ export interface Params {
   /** P-5: how long the leader may leave work pending before a view change starts. */
   readonly viewTimeout: Duration;
   readonly viewTimeoutMax: Duration;
-  /** V-2, P-5: delays doubled by failures halve after this many delivered heights. */
+  /** P-16: delays doubled by failures halve after this many delivered heights. */
   readonly backoffDecayHeights: number;
   /** The size of the hash in tables of txids. The simulator lowers it to cause collisions. */
   readonly txidHashBits: number;

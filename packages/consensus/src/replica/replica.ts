@@ -1,4 +1,5 @@
 import { assertNever, type Height, must, Nanos, View } from "@touchmark/core";
+import { Backoff } from "../agreement/backoff.ts";
 import { Complaints } from "../agreement/complaints.ts";
 import { Delivery } from "../agreement/delivery.ts";
 import { FinalVoting } from "../agreement/final-voting.ts";
@@ -130,6 +131,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
   readonly delivery: Delivery;
   private readonly requests: Requests;
   private readonly archive: Archive;
+  private readonly backoff: Backoff;
   private readonly inclusion: Inclusion;
   private readonly views: ViewChanger;
   private readonly voting: Voting;
@@ -178,8 +180,9 @@ export class Incarnation implements StateMachine<Input, Effect> {
 
     this.catchUp = new CatchUp(state, requests, (height) => this.hasDecidedCut(height));
     this.snapshotFetch = new SnapshotFetch(state, (fetched) => this.endWithSnapshot(fetched));
-    this.inclusion = new Inclusion({ state, lanes });
-    this.pacemaker = new Pacemaker({ state, lanes, clocks, instances, open });
+    this.backoff = new Backoff({ state, lanes });
+    this.inclusion = new Inclusion({ state, lanes, backoff: this.backoff });
+    this.pacemaker = new Pacemaker({ state, lanes, clocks, instances, open, backoff: this.backoff });
     this.complaints = new Complaints(state);
     this.delivery = new Delivery(
       { state, lanes, instances, open, requests, archive, checkpoints },
@@ -209,7 +212,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     });
     this.views = new ViewChanger(
       { state, open, delivery, voting: this.voting },
-      { left: () => this.onViewLeft(), entered: () => this.onViewEntered() },
+      { left: (view) => this.onViewLeft(view), entered: () => this.onViewEntered() },
     );
     const { voting, views } = this;
 
@@ -369,6 +372,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     const instance = this.instances.find(height);
     const proposal = instance?.proposalOf(state.committee.leaderOf(state.view), state.view);
 
+    this.backoff.onDelivered();
     this.inclusion.onDelivered();
     this.pacemaker.onDelivered();
     const own = state.rosterAt(height).findIndex((key) => state.isSelf(key));
@@ -388,7 +392,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
       return;
     }
     const completedAt = proposal?.incompleteAt ?? proposal?.arrivedAt;
-    this.complaints.onDelivered(point.full || isBacklog, completedAt, this.inclusion.inclusionDelay);
+    this.complaints.onDelivered(point.full || isBacklog, completedAt, this.backoff.inclusionDelay);
   }
 
   private hasDecidedCut(height: number): boolean {
@@ -402,7 +406,8 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.voting.forgetFinal(this.state.finalHeight);
   }
 
-  private onViewLeft(): void {
+  private onViewLeft(view: View): void {
+    this.backoff.viewFailed(view);
     this.pacemaker.viewLeft();
     this.inclusion.viewFailed();
     this.complaints.enterView();
@@ -445,10 +450,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
   private onEpoch(previous: Params): void {
     const { params, rules } = this.state;
     // E-11: a backoff outlasts its epoch, unless a vote has replaced the timeout that it started from.
-    if (params.viewTimeout !== previous.viewTimeout) {
-      this.pacemaker.resetTimeout();
-      this.inclusion.resetDelay();
-    }
+    if (params.viewTimeout !== previous.viewTimeout) this.backoff.reset();
 
     this.delivery.epochStarted();
     this.clocks.keepOnly(this.state.committee.keys);
@@ -522,6 +524,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.requests.tick();
     // Y-1: an archive node needs every block, so it never fetches a snapshot.
     if (this.state.config.archives !== true) this.snapshotFetch.tick();
+    this.backoff.tick();
     this.complaints.tick();
     this.postponedCommits.tick();
     this.stragglers.tick();

@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { Backoff } from "../../src/agreement/backoff.ts";
 import { Inclusion, type InclusionContext } from "../../src/agreement/inclusion.ts";
 import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
@@ -16,6 +17,7 @@ const nth = (chain: readonly LaneBatch[], i: number): LaneBatch => core.must(cha
 
 class Rig {
   readonly context: InclusionContext;
+  readonly backoff: Backoff;
   readonly inclusion: Inclusion;
   readonly params: Params;
   readonly chain = chainOf(signer(1), 12);
@@ -30,7 +32,8 @@ class Rig {
       forked: () => undefined,
     });
     for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
-    this.context = { state, lanes };
+    this.backoff = new Backoff({ state, lanes });
+    this.context = { state, lanes, backoff: this.backoff };
     this.inclusion = new Inclusion(this.context);
   }
 
@@ -43,6 +46,11 @@ class Rig {
     for (const batch of this.chain.slice(0, count))
       this.context.lanes.add(batch, EPOCH, this.context.state.now);
     return this;
+  }
+
+  failView(): void {
+    this.backoff.viewFailed(core.View.min);
+    this.inclusion.viewFailed();
   }
 
   offered(): readonly number[] {
@@ -192,26 +200,6 @@ describe("inclusion rule", () => {
 });
 
 describe("Λ", () => {
-  test("V-2 doubles per failed view up to its cap, and halves every 100 delivered heights", () => {
-    const rig = new Rig();
-    const { state } = rig.context;
-    expect(rig.inclusion.inclusionDelay).toBe(LAMBDA);
-    for (let i = 0; i < 3; i++) rig.inclusion.viewFailed();
-    expect(rig.inclusion.inclusionDelay).toBe(8n * LAMBDA);
-    for (let i = 0; i < 9; i++) rig.inclusion.viewFailed();
-    expect(rig.inclusion.inclusionDelay).toBe(rig.params.inclusionDelayMax);
-    const halvings: number[] = [];
-    let last: bigint = rig.inclusion.inclusionDelay;
-    for (let height = 1; height <= 900; height++) {
-      state.delivered = { ...state.delivered, height: core.Height.of(height) };
-      rig.inclusion.onDelivered();
-      if (rig.inclusion.inclusionDelay < last) halvings.push(height);
-      last = rig.inclusion.inclusionDelay;
-    }
-    expect(halvings).toEqual([100, 200, 300, 400, 500, 600]);
-    expect(last).toBe(LAMBDA);
-  });
-
   test("V-2 after 2n failed views at one height, the rule is waived for 100 heights", () => {
     const rig = new Rig();
     const { state } = rig.context;
@@ -221,9 +209,9 @@ describe("Λ", () => {
       return rig.at(state.now - T0 + 100n * LAMBDA).fallsShort(0);
     };
     rig.at(0n).hold(2);
-    for (let i = 0; i < 7; i++) rig.inclusion.viewFailed();
+    for (let i = 0; i < 7; i++) rig.failView();
     expect(isShort()).toBe(true);
-    rig.inclusion.viewFailed();
+    rig.failView();
     expect(isShort()).toBe(false);
     const reach = (height: number) => {
       state.delivered = { ...state.delivered, height: core.Height.of(height) };

@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import { executedOf } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
+import { Backoff } from "../../src/agreement/backoff.ts";
 import { Complaints } from "../../src/agreement/complaints.ts";
 import { Instances } from "../../src/agreement/instance.ts";
 import { Pacemaker, type PacemakerContext } from "../../src/agreement/pacemaker.ts";
@@ -20,6 +21,7 @@ const PARAMS = defaultParams(4);
 
 class Rig {
   readonly context: PacemakerContext;
+  readonly backoff: Backoff;
   readonly pacemaker: Pacemaker;
   readonly complaints: Complaints;
   readonly instances = new Instances();
@@ -36,8 +38,9 @@ class Rig {
       forked: () => undefined,
     });
     this.open = new FakeChain({ state, lanes });
-    const { instances, open } = this;
-    this.context = { state, lanes, clocks: new PeerClocks(PARAMS), instances, open };
+    this.backoff = new Backoff({ state, lanes });
+    const { instances, open, backoff } = this;
+    this.context = { state, lanes, clocks: new PeerClocks(PARAMS), instances, open, backoff };
     this.context.clocks.isConfirmed = true;
     this.pacemaker = new Pacemaker(this.context);
     this.complaints = new Complaints(state);
@@ -178,35 +181,13 @@ describe("the view timer", () => {
   test("P-5 during a view change, starts only once a quorum has left the view", () => {
     const rig = new Rig().at(0n).due(1);
     rig.context.state.viewActive = false;
+    rig.backoff.viewFailed(core.View.min);
     rig.pacemaker.viewLeft();
     expect(rig.at(50_000n * MS).tick(false)).toBe(false);
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
     expect(rig.tick(true)).toBe(false);
     expect(rig.pacemaker.deadlineAt).toBe(at(52_000n * MS));
     expect(rig.at(52_000n * MS).tick(true)).toBe(true);
-  });
-
-  test("P-5 the timeout doubles per view up to the cap, and halves every 100 heights", () => {
-    const rig = new Rig().at(0n).due(1);
-    const length = () => {
-      rig.pacemaker.viewEntered();
-      rig.tick();
-      return (rig.pacemaker.deadlineAt ?? 0n) - rig.context.state.now;
-    };
-    const lengths: bigint[] = [length()];
-    for (let i = 0; i < 7; i++) {
-      rig.pacemaker.viewLeft();
-      lengths.push(length());
-    }
-    expect(lengths).toEqual([1n, 2n, 4n, 8n, 16n, 30n, 30n, 30n].map((it) => it * core.SECOND));
-    for (let i = 0; i < 1_000; i++) rig.pacemaker.viewLeft();
-    expect(length()).toBe(30n * core.SECOND);
-    const after = [99, 100, 199, 200, 300, 400, 500, 600].map((height) => {
-      rig.deliver(height);
-      rig.pacemaker.onDelivered();
-      return length() / MS;
-    });
-    expect(after).toEqual([30_000n, 15_000n, 15_000n, 7_500n, 3_750n, 1_875n, 1_000n, 1_000n]);
   });
 });
 

@@ -22,6 +22,7 @@ export class LaneCensorship implements Property {
     "signed",
     "crashed",
     "clockSet",
+    "stalled",
     "replicaEvent",
   ];
   private readonly log: RunLog;
@@ -32,8 +33,9 @@ export class LaneCensorship implements Property {
   private readonly arrivals = new Map<string, bigint>();
   /** The last height that each host delivered. A vote for a committed cut cannot omit anything more. */
   private readonly delivered = new Map<number, number>();
-  /** P-9: each host's oldest batch that has not come back through its disk, and the longest such wait so far. */
+  /** P-9: each host's oldest batch that has not come back through its disk. */
   private readonly unreturned = new Map<number, { readonly seq: number; readonly at: bigint }>();
+  /** P-9: each host's longest stall, or its longest wait for such a batch. */
   private readonly lags = new Map<number, bigint>();
   private readonly submitted = { count: 0, bytes: 0 };
   private readonly violations: string[] = [];
@@ -80,8 +82,10 @@ export class LaneCensorship implements Property {
   }
 
   private measureLag(event: RunEvent): void {
-    if (!("message" in event) || event.message.kind !== "batch") return;
     const { host, at } = event;
+    if (event.kind === "stalled") this.lags.set(host, latest(this.lagOf(host, at), at - event.since));
+    if (!("message" in event) || event.message.kind !== "batch") return;
+
     const { seq } = event.message.batch;
     const oldest = this.unreturned.get(host);
     if (event.kind === "signed") this.unreturned.set(host, oldest ?? { seq, at });

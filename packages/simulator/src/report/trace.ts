@@ -145,6 +145,8 @@ function detailToText(event: RunEvent): string {
       return `! ${event.adversary}: ${event.description}`;
     case "clockSet":
       return `clock jumped from ${event.clock}`;
+    case "stalled":
+      return `stalled since ${timeToText(event.since)}`;
     case "network":
       return `${event.change}: ${event.description}`;
     default:

@@ -46,6 +46,8 @@ export type RunEvent = {
   | { readonly kind: "arrived"; readonly txid: Txid; readonly clock: Nanos }
   /** The host's clock jumped. `clock` is its reading before the jump. */
   | { readonly kind: "clockSet"; readonly clock: Nanos }
+  /** P-9: a slow host now handles its queued inputs. The oldest of them arrived at `since`. */
+  | { readonly kind: "stalled"; readonly since: Nanos }
   /** The replica has just signed this message. The host sends it once the WAL is durable. */
   | { readonly kind: "signed"; readonly message: Message }
   /** P-12: the replica has just repeated its complaint. A slow disk may delay the `sent` events. */

@@ -25,7 +25,7 @@ import {
   equalBytes,
   isRejection,
   MILLISECOND,
-  type Nanos,
+  Nanos,
   type Prng,
 } from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
@@ -117,6 +117,7 @@ export class Host implements Endpoint {
   private turnInterval: SimTime = 0;
   /** The inputs that wait for the next turn. */
   private queued: (() => void)[] = [];
+  private queuedSince = Nanos.min;
 
   constructor(world: World, number: number, setup: HostSetup) {
     const { traits, plantedFault } = setup;
@@ -250,7 +251,12 @@ export class Host implements Endpoint {
   private inTurn(run: () => void): void {
     if (!this.isUp) return;
     if (this.turnInterval === 0) this.onConsensusThread(run);
-    else if (this.queued.push(run) === 1) this.after(this.turnInterval, () => this.takeTurn());
+    else if (this.queued.push(run) === 1) this.scheduleTurn();
+  }
+
+  private scheduleTurn(): void {
+    this.queuedSince = this.world.events.at;
+    this.after(this.turnInterval, () => this.takeTurn());
   }
 
   private onConsensusThread(run: () => void): void {
@@ -259,6 +265,10 @@ export class Host implements Endpoint {
   }
 
   private takeTurn(): void {
+    if (this.queued.length === 0) return;
+
+    const { events } = this.world;
+    events.emit({ at: events.at, host: this.number, kind: "stalled", since: this.queuedSince });
     for (const run of this.queued.splice(0)) if (this.isUp) run();
   }
 
