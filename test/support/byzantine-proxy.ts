@@ -106,6 +106,8 @@ function* fieldAttacks({ route, json }: Exchange): Iterable<Attack> {
 
 export class ByzantineProxy {
   url = "";
+  /** While true, a request that has been recorded gets its first response again, as from a node that is behind. */
+  isFrozen = false;
   private readonly target: string;
   private readonly recorded: Exchange[] = [];
   private active: { readonly attack: Attack; readonly onUse: () => void } | undefined;
@@ -199,7 +201,8 @@ export class ByzantineProxy {
     }
     const forward = async (): Promise<ProxyReply> => {
       const { honest, body } = await send();
-      return { status: honest.status, json: JSON.parse(body.toString()) };
+      const earlier = this.isFrozen ? this.recorded.find((it) => it.url === url) : undefined;
+      return earlier ?? { status: honest.status, json: JSON.parse(body.toString()) };
     };
     const route = routeOf(method, url);
     const isAttacked = active?.attack.route === route;

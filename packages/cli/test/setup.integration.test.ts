@@ -71,7 +71,8 @@ test("N-513 joining needs the fingerprint, resumes after a crash, and never copi
   expect(readFileSync(at("config/tls.crt"), "utf8")).toBe(readFileSync("one.crt", "utf8"));
   expect((await setup(withTls)).out).toContain("was not changed");
 
-  expect((await setup(second)).out).toContain("Created the node's home");
+  expect((await setup(second)).out).toMatch(/Created the node's home.*\nYou have no witnesses/);
+  expect((await setup(`${second} --witness https://bolt.example`)).out).not.toContain("no witnesses");
   expect(readFileSync(at("config/validator_key.json"), "utf8")).toBe(key);
   expect(["validator_key.json", "staging"].filter((it) => existsSync(at(`operator/${it}`)))).toEqual([]);
   writeFileSync(at("data/wal"), "");
@@ -86,6 +87,8 @@ test("N-513 joining needs the fingerprint, resumes after a crash, and never copi
   // The operator has already accepted the second file.
   expect((await setup("join second.json --new-key")).err).toBe("");
   expect(readFileSync(at("config/validator_key.json"), "utf8")).not.toBe(key);
+  const { networks } = JSON.parse(readFileSync(at("networks.json"), "utf8"));
+  expect(networks.mint.witnesses).toEqual({ urls: ["https://bolt.example"], quorum: 1 });
 });
 
 test("systemd accepts both units, and the node binary accepts their flags", () => {

@@ -39,6 +39,8 @@ export { type CallOptions, type Fetch, type LaterVersion, LightApi } from "./htt
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
 export { UPGRADE_PAUSE_MS_MAX, type UpgradePauseOptions } from "./http/upgrade-pause.ts";
+export { currentNodeApi } from "./light/current-node-api.ts";
+export { NodeSelector } from "./light/node-selector.ts";
 export * from "./seals/seals.ts";
 export * from "./seals/software-chip.ts";
 export * from "./seals/taps/protocol.ts";

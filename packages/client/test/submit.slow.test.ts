@@ -147,10 +147,11 @@ test.each([
   [4, 1, 2],
 ])(
   "N-83 a client with %i nodes that knows of %i validators sends to %i before any responds",
-  (count, length, expected) => {
+  async (count, length, expected) => {
     const keys: Uint8Array[] = Array.from({ length }, (_, i) => new Uint8Array(32).fill(i));
     const validators = keys.filter(isValidatorKey);
     const { asked } = submitToManualNodes(count, "final", { chainId: "c", epoch: Epoch.of(0), validators });
+    await expect.poll(() => asked.size).toBeGreaterThan(0);
     expect(asked.size).toBe(expected);
   },
 );

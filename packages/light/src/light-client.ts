@@ -31,7 +31,7 @@ import type { ProofResponse } from "./responses.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
-import { distinctWitnesses, isNodeFailure, type WitnessSource } from "./witnesses.ts";
+import { collectAnswers, distinctWitnesses, isNodeFailure, type WitnessConnector } from "./witnesses.ts";
 
 /** A verified entry of a final state. */
 export interface Proven<V> {
@@ -50,7 +50,7 @@ export interface LightOptions extends Partial<LightCrypto> {
   /** Finds the participant that reads, if there is one. N-161: an entry can show more to its parties. */
   readonly viewer?: Viewer | undefined;
   /** Connects to a witness. Required if the trust point has witnesses. */
-  readonly witnessAt?: ((url: string) => WitnessSource) | undefined;
+  readonly witnessAt?: WitnessConnector | undefined;
 }
 
 export interface ReadOptions {
@@ -193,7 +193,7 @@ export class LightClient {
   async readEntry(key: Uint8Array, { minHeight = 0 }: ReadOptions = {}): Promise<Proven<Uint8Array>> {
     const time = await this.readTime();
     const lowest = Math.max(minHeight, this.height);
-    const response = await this.source.proof(key);
+    const response = await this.source.proof(key, { minHeight: lowest });
     await this.verify(key, response);
     this.advance(response.height, lowest);
     return { value: response.value, height: response.height, time };
@@ -208,7 +208,7 @@ export class LightClient {
   /** Reads and verifies the ledger head, which holds the height, hash and time of the latest final block. */
   async readHead(): Promise<LedgerHead> {
     const lowest = this.height;
-    const head = await this.verifyHead(await this.source.proof(HEAD_KEY));
+    const head = await this.verifyHead(await this.source.proof(HEAD_KEY, { minHeight: lowest }));
     const { height, time } = head.header;
     this.requireFresh(time);
     this.advance(height, lowest);
@@ -302,6 +302,12 @@ async function renewTrust(set: TrustedSet, options: LightOptions): Promise<void>
   }
 }
 
+/** The largest group is first. */
+function groupBySet(reports: readonly TrustedSet[]): readonly (readonly TrustedSet[])[] {
+  const groups = Map.groupBy(reports, (it) => bytesToKey(it.fingerprint));
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}
+
 /** N-157: each witness must lead from the trusted set to a recent block, and enough must reach the same set. */
 async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: LightOptions): Promise<void> {
   const { quorum } = witnesses;
@@ -309,12 +315,12 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
   const witnessAt = must(options.witnessAt, "the option witnessAt, because the trust point has witnesses");
 
   const failures: string[] = [];
-  const ask = async (url: string): Promise<readonly TrustedSet[]> => {
+  const ask = async (url: string, signal: AbortSignal): Promise<readonly TrustedSet[]> => {
     const copy = set.detached();
     const isTrusted = !set.isExpired;
     const reported = new TrustedSet(copy, { ...PORTABLE_CRYPTO, ...options });
     try {
-      await new LightClient(witnessAt(url), copy, options).readHead();
+      await new LightClient(witnessAt(url, signal), copy, options).readHead();
       return [reported];
     } catch (error) {
       if (!isNodeFailure(error)) throw error;
@@ -326,10 +332,9 @@ async function askWitnesses(set: TrustedSet, witnesses: Witnesses, options: Ligh
       return [];
     }
   };
-  const reports = (await Promise.all(urls.map(ask))).flat();
+  const answers = await collectAnswers(witnesses, ask, (it) => groupBySet(it.flat())[0]?.length ?? 0);
 
-  const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
-  const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
+  const [agreeing = [], rivals = []] = groupBySet(answers.flat());
   const [first] = agreeing;
   const isUndecided = agreeing.length < quorum || rivals.length >= quorum;
   if (first === undefined || isUndecided) {

@@ -5,7 +5,7 @@ import { bytesToKey, equalBytes, must } from "@touchmark/core";
 import { ClientError } from "./errors.ts";
 import type { LightOptions } from "./light-client.ts";
 import type { TrustPoint, Witnesses } from "./trust-point.ts";
-import { type BlockReport, distinctWitnesses, isNodeFailure, type WitnessSource } from "./witnesses.ts";
+import { type BlockReport, collectAnswers, isNodeFailure, type WitnessSource } from "./witnesses.ts";
 
 /** Bounds the requests to each witness. A passport proof has one root for each block during its export. */
 export const FILE_ROOTS_MAX = 512;
@@ -93,18 +93,19 @@ async function confirmRoots(
   }
 
   const witnessAt = must(options.witnessAt, "the option witnessAt, because the trust point has witnesses");
-  const ask = async (url: string): Promise<Answer> => {
+  const ask = async (url: string, signal: AbortSignal): Promise<Answer> => {
     try {
-      return { url, ...(await compareRoots(witnessAt(url), roots)) };
+      return { url, ...(await compareRoots(witnessAt(url, signal), roots)) };
     } catch (error) {
       if (!isNodeFailure(error)) throw error;
       return { url, kind: "abstains", reason: error.code };
     }
   };
-  const answers = await Promise.all(distinctWitnesses(witnesses).map(ask));
+  const confirms = (answer: Answer) => answer.kind === "confirms";
+  const answers = await collectAnswers(witnesses, ask, (it) => it.filter(confirms).length);
 
   const { quorum } = witnesses;
-  const confirming = answers.filter((it) => it.kind === "confirms");
+  const confirming = answers.filter(confirms);
   // A quorum can be less than half of the witnesses, so both sides can reach it.
   const isContradicted = answers.filter((it) => it.kind === "contradicts").length >= quorum;
   if (confirming.length >= quorum && !isContradicted) return confirming.map((it) => it.url);

@@ -10,7 +10,8 @@ import type { LightCode, TrustedSet } from "./trusted-set.ts";
 export interface LightSource {
   readonly url: string;
   setChanges(from: Epoch): Promise<SetChangesResponse>;
-  proof(key: Uint8Array): Promise<ProofResponse>;
+  /** A source with several nodes uses `minHeight` to pass over one that is behind (N-164). */
+  proof(key: Uint8Array, options?: { readonly minHeight?: number }): Promise<ProofResponse>;
 }
 
 /** Keeps the changes of a proof file within the size limit of an encoded value. */

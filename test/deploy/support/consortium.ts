@@ -46,6 +46,8 @@ export async function addMember(host: Host, name: string, variables: Variables =
   const identity = {
     ORG: name,
     LEGAL_ID: `HRB ${name}`,
+    // Most parts run too few nodes for a quorum of witnesses.
+    WITNESSES: "",
     TOUCHMARK_AS: name,
     TOUCHMARK_PASSPHRASE: passphrase,
   };

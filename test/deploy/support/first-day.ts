@@ -53,12 +53,13 @@ async function follow(member: Member, text: string): Promise<void> {
 
 async function admitTraders({ acme, bolt, cast, dome, mia, cy }: Participants): Promise<void> {
   const urls = [acme, bolt, dome].map((it) => nodeUrl(nodeHostOf(it)));
-  const nodesAndWitnesses = urls.map((it) => `--node ${it} --witness ${it}`).join(" ");
+  const flags = (name: string) => urls.map((it) => `${name} ${it}`).join(" ");
+  const addNetwork = guideCommand(GUIDE, "config network add mint")
+    .replace("--node $NODE", flags("--node"))
+    .replace("$WITNESSES", flags("--witness"));
   for (const { name, shell } of [mia, cy]) {
     await acme.shell.send(GENESIS_FILE, shell, "genesis.json");
-    await shell.run(
-      guideCommand(GUIDE, "config network add mint").replace("--node $NODE", nodesAndWitnesses),
-    );
+    await shell.run(addNetwork);
     await shell.run(guideCommand(GUIDE, "participant request"));
     await shell.send(`${name}.json`, cast.shell, `${name}.json`);
   }

@@ -263,15 +263,24 @@ test("under every attack, a CLI read either prints the proven truth or fails", a
   }
 });
 
-test("a task reads from the next node if the first one does not respond", async () => {
+test("N-164 every kind of command reads from the current node if the first one is behind or down", async () => {
   const { node, proxy, run, ben } = await startCli();
   const stopped = await ByzantineProxy.start(node.api.url);
   await stopped.stop();
+  const reads = [`pay balance ${ben}`, "chain block"];
+  for (const line of reads) await run(line);
+  proxy.isFrozen = true;
 
-  const before = node.balance;
-  const { code, err } = await run(
-    `pay transfer ${ben} 0.01 EUR --yes --node ${stopped.url} --node ${proxy.url}`,
-  );
-  expect(code, err).toBe(EXIT.ok);
-  expect(node.balance).toBe(before + 1);
+  for (const first of [proxy.url, stopped.url]) {
+    await node.node.loop.commit([node.sign(node.transfer(7_700)).bytes]);
+    const nodes = `--node ${first} --node ${node.api.url}`;
+    for (const line of reads) {
+      expect(await run(`${line} ${nodes}`)).toEqual(await run(`${line} --node ${node.api.url}`));
+    }
+
+    const before = node.balance;
+    const { code, err } = await run(`pay transfer ${ben} 0.01 EUR --yes ${nodes}`);
+    expect(code, err).toBe(EXIT.ok);
+    expect(node.balance).toBe(before + 1);
+  }
 });

@@ -37,6 +37,7 @@ const ENCRYPTING = "dome";
 const PASSPHRASE = "insecure test passphrase of dome";
 const CREATES_KEY = /(?:setup|participant) request|(?:machine|session) create|sign-up/g;
 const PORTS = { api: 2, server: 4, smtp: 6 };
+const LATER_EPOCH = 1_000_000;
 const PATIENTLY = { timeout: 240_000, interval: 200 };
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
@@ -73,6 +74,7 @@ function expand(name: string, script: string): string {
   const variables: Readonly<Record<string, string | undefined>> = {
     ...{ ORG: name, ROLES: ROLES.get(name), LEGAL_ID: `HRB ${name}`, HOST: "127.0.0.1", NODE: urlOf("acme") },
     ...{ SMTP_HOST: "127.0.0.1", SMTP_PORT: `${portBase + PORTS.smtp}` },
+    WITNESSES: FOUNDERS.map((it) => `--witness ${urlOf(it)}`).join(" "),
     CHAIN: /^chainId +(\S+)/m.exec(transcript)?.[1],
   };
   const requests = readdirSync(at(name)).filter((it) => it.endsWith(".request.json"));
@@ -160,6 +162,18 @@ async function surviveTheft(name: string): Promise<void> {
   await run(name, rotate("fresh", "later"));
 }
 
+/** N-163: a real change of validators takes five minutes, so this only moves the client's trust to a later epoch. */
+async function verifyFileOfRetiredSigners(name: string): Promise<void> {
+  await run(name, "touchmark chain proof get EUR > euro.proof");
+
+  const trust = at(name, ".touchmark/trust");
+  const path = join(trust, must(readdirSync(trust)[0], "a trust file"));
+  const state = JSON.parse(readFileSync(path, "utf8"));
+  writeFileSync(path, JSON.stringify({ ...state, epoch: LATER_EPOCH }));
+
+  await run(name, "touchmark chain proof verify euro.proof");
+}
+
 test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a fifth validator, with default parameters", async () => {
   prepareHosts();
   cleanups.push(await startMail({ portBase }));
@@ -181,4 +195,5 @@ test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a
   await start("echo", "touchmark node start");
   await run("acme", "touchmark chain validators", "JOINING");
   for (const founder of ["fair", "bolt"]) await surviveTheft(founder);
+  for (const client of ["acme", "fair", "echo", "cy", "visitor"]) await verifyFileOfRetiredSigners(client);
 });

@@ -240,7 +240,7 @@ export const addEventsCommand = command("chain events", {
   const { out, io } = session;
   // The other nodes do not accept the API key, so a reconnection to them would skip private events.
   session.readAccess.warnIfAnonymous();
-  const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
+  const apis = session.readAccess.hasApiKey ? [session.api] : await session.rankedApis();
 
   if (from !== undefined && parseCursor(from) === undefined) {
     throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");

@@ -45,7 +45,7 @@ async function prepare({ session, client }: Invocation, company: Id<"acct">, nam
   const { readSettings } = await import("@touchmark/integrations");
   const { config: file = DEFAULT_CONFIG, port } = flags;
   const text = withSettings(existsSync(file) ? readFileSync(file, "utf8") : "", { port });
-  const defaults = { nodeUrl: session.api.url, dataDirectory: defaultDataDirectory(session, name) };
+  const defaults = { nodeUrl: session.firstApi.url, dataDirectory: defaultDataDirectory(session, name) };
   const config = parseConfig(file, text);
   const settings = readSettings(config, defaults);
 

@@ -55,7 +55,7 @@ export async function loadIntegrations(
   const dataDirectory = config.has("key-file")
     ? (config.path("data") ?? config.missing("data"))
     : await dataDirectoryOfKey(session, session.keyName(flags.as));
-  const defaults = { nodeUrl: session.api.url, dataDirectory };
+  const defaults = { nodeUrl: session.firstApi.url, dataDirectory };
   return { library, config, plan: library.planServer(library.INTEGRATIONS, config, defaults) };
 }
 

@@ -243,7 +243,7 @@ export async function prepareWorkload(
   workload: Settings["workload"],
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
-  const upgradeDueAt = session.api.upgradePause.dueAt;
+  const upgradeDueAt = session.firstApi.upgradePause.dueAt;
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs, upgradeDueAt };
 
   if (workload.kind === "custom") {

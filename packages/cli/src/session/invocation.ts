@@ -155,7 +155,6 @@ export class Invocation {
 
   static async open(session: Session, flags: SigningFlags, chains?: Chains): Promise<Invocation> {
     const trusted = await session.requireTrusted();
-    await session.preferRespondingNode();
 
     const actor =
       flags.for === undefined

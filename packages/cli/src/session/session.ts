@@ -1,6 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Api, channelGenesisOf, Submitter, TransactionBuilder } from "@touchmark/client";
+import {
+  type Api,
+  channelGenesisOf,
+  currentNodeApi,
+  NodeSelector,
+  Submitter,
+  TransactionBuilder,
+} from "@touchmark/client";
 import {
   type Checkpoint,
   LightClient,
@@ -54,8 +61,6 @@ export interface GlobalOptions {
 }
 
 const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
-/** How long a command with several nodes waits for the first before it reads from another. */
-const PROBE_TIMEOUT_MS = 2_000;
 const NODES_MAX = 32;
 const DEFAULT_TIMEOUT = "30s";
 const TIMEOUT_MAX = HOUR;
@@ -167,8 +172,7 @@ export class Session {
   }
 
   get apis(): readonly Api[] {
-    // An invalid genesis is reported by the commands that need it, and not as a network error.
-    const chainId = async () => (await this.trusted().catch(() => undefined))?.chainId;
+    const chainId = async () => (await this.trustedIfValid())?.chainId;
     this.cachedApis ??= this.readAccess.apisFor(
       this.urls.length > 0 ? this.urls : [this.defaultUrl()],
       chainId,
@@ -195,8 +199,22 @@ export class Session {
     becomeUser(owner);
   }
 
-  /** The first node, which serves queries. */
+  /** N-164: reads from a current node. */
   get api(): Api {
+    return currentNodeApi(this.nodeList);
+  }
+
+  /** All nodes with the current ones first, for a command that tries them in turn. */
+  rankedApis(): Promise<readonly Api[]> {
+    return NodeSelector.of(this.nodeList).rank(this.io.interrupted);
+  }
+
+  private get nodeList() {
+    return { apis: this.apis, trusted: () => this.trustedIfValid(), light: NATIVE_CRYPTO };
+  }
+
+  /** For a result that must not depend on which node is current, such as a token or a link. */
+  get firstApi(): Api {
     const [first] = this.apis;
     if (first === undefined) throw new Error("a session has at least one node");
     return first;
@@ -207,30 +225,11 @@ export class Session {
     return apiKeyFile === undefined ? this : new Session(this.io, { ...this.options, apiKeyFile }, this.main);
   }
 
-  /** Moves a node that responds to the front if the first one does not, because only the first serves reads. */
-  async preferRespondingNode(): Promise<void> {
-    const [first, ...others] = this.apis;
-    // An API key belongs to the first node.
-    if (first === undefined || others.length === 0 || this.readAccess.hasApiKey) return;
-
-    const probe = async (api: Api) => {
-      await api.status({ signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
-      return api;
-    };
-    const chosen = await probe(first)
-      .catch(() => Promise.any(others.map(probe)))
-      .catch(() => first);
-    if (chosen === first) return;
-
-    this.cachedApis = [chosen, ...others.filter((it) => it !== chosen), first];
-    this.cachedLight = undefined;
-  }
-
   async submitter(): Promise<Submitter> {
     return new Submitter({ apis: this.apis, trusted: await this.trusted() });
   }
 
-  /** Reads proven state from the first node. Undefined if there is no genesis. */
+  /** Reads proven state from a current node. Undefined if there is no genesis. */
   async light(): Promise<LightClient | undefined> {
     const trusted = await this.trusted();
     this.cachedLight ??= trusted && new LightClient(this.api, trusted, NATIVE_CRYPTO);
@@ -244,6 +243,11 @@ export class Session {
   trusted(): Promise<TrustPoint | undefined> {
     this.cachedTrust ??= this.readTrust();
     return this.cachedTrust;
+  }
+
+  /** An invalid genesis is reported by the commands that need it, and not as a network error. */
+  private trustedIfValid(): Promise<TrustPoint | undefined> {
+    return this.trusted().catch(() => undefined);
   }
 
   private async readTrust(): Promise<TrustPoint | undefined> {

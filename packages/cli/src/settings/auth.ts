@@ -13,7 +13,7 @@ export const addAuthCommands = command("key token", {
   examples: ["key token --as alice"],
   flags: [["--as <name>", "Key to sign in with (required if you have several)"]],
 }).onSession(async (session, { as }: { readonly as?: string }) => {
-  const response = await session.readAccess.signIn(session.api, session.keyName(as));
+  const response = await session.readAccess.signIn(session.firstApi, session.keyName(as));
   const text = bytesToHex(response.token);
   if (!session.isJson) return session.out.value("token", text);
   session.out.record({ ...response, token: text, participant: idToText("acct", response.participant) });

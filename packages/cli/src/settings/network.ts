@@ -1,11 +1,5 @@
 import { Api } from "@touchmark/client";
-import {
-  LightClient,
-  trustGenesis,
-  trustState,
-  WITNESSES_MAX,
-  type Witnesses,
-} from "@touchmark/client/light";
+import { LightClient, trustGenesis, trustState } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, Nanos, toJson } from "@touchmark/core";
@@ -15,26 +9,11 @@ import { command, commands } from "../session/command.ts";
 import type { GlobalOptions, Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
-import { collect, parseInteger } from "../terminal/flags.ts";
 import { isObject, objectOf } from "../terminal/output.ts";
+import { NO_WITNESSES_NOTE, WITNESS_FLAGS, type WitnessFlags, witnessesOf } from "./witnesses.ts";
 
-interface AddFlags {
+interface AddFlags extends WitnessFlags {
   readonly unverified?: boolean;
-  readonly witness?: readonly string[];
-  readonly witnessQuorum?: string;
-}
-
-function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | undefined {
-  const urls = [...new Set(witness.map((url) => new Api({ url }).url))];
-  if (urls.length > WITNESSES_MAX) {
-    throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
-  }
-  if (urls.length === 0 && witnessQuorum !== undefined) {
-    throw usageError("--witness-quorum needs witnesses", "Pass --witness URL for each of them.");
-  }
-  if (urls.length === 0) return undefined;
-  const majority = `${Math.floor(urls.length / 2) + 1}`;
-  return { urls, quorum: parseInteger("--witness-quorum", witnessQuorum ?? majority, 1, urls.length) };
 }
 
 const TRUST_DETAILS = `The CLI trusts the newest validator set that it has verified, and renews that trust whenever it reads the chain.
@@ -52,7 +31,9 @@ function parseFingerprint(text: string): Uint8Array {
 }
 
 async function trustNetwork(session: Session, text: string | undefined, flags: TrustFlags): Promise<void> {
-  const light = new LightClient(session.api, await session.requireTrusted(), NATIVE_CRYPTO);
+  // Only the first node can be the user's own.
+  const api = flags.ownNode === true ? session.firstApi : session.api;
+  const light = new LightClient(api, await session.requireTrusted(), NATIVE_CRYPTO);
   if (text !== undefined) {
     await light.acceptCheckpoint(parseFingerprint(text));
     return printTrust(session, light, "trusted");
@@ -92,12 +73,7 @@ const addCommand = command("config network add <name>", {
   examples: ["config network add mint --node http://10.0.0.1:7702 --trust genesis.json"],
   flags: [
     ["--unverified", "Save the network without a genesis, and so believe whatever its nodes report"],
-    [
-      "--witness <url>",
-      "A node that confirms the validators, repeatable. Name one node per organisation",
-      collect,
-    ],
-    ["--witness-quorum <count>", "How many witnesses must agree (default: more than half)"],
+    ...WITNESS_FLAGS,
   ],
 }).onSession(async (session, name: string, { unverified, ...flags }: AddFlags, self: Command) => {
   const { node = [], trust } = self.optsWithGlobals<GlobalOptions>();
@@ -110,13 +86,11 @@ const addCommand = command("config network add <name>", {
   const nodes = node.map((url) => new Api({ url }).url);
   const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
   const chainId = genesis === undefined ? undefined : trustGenesis(genesis, NATIVE_CRYPTO).chainId;
+  const witnesses = witnessesOf(flags);
 
-  session.networks.put(name, {
-    nodes,
-    genesis: isObject(genesis) ? genesis : undefined,
-    witnesses: witnessesOf(flags),
-  });
+  session.networks.put(name, { nodes, genesis: isObject(genesis) ? genesis : undefined, witnesses });
   session.out.record({ name, nodes: session.out.items(nodes, " "), chainId });
+  if (genesis !== undefined && witnesses === undefined) session.out.note("", ...NO_WITNESSES_NOTE);
 });
 
 const trustCommand = command("config network trust [fingerprint]", {

@@ -1,14 +1,18 @@
+import { isDeepStrictEqual } from "node:util";
 import { Api } from "@touchmark/client";
+import type { Witnesses } from "@touchmark/client/light";
 import {
   checkNetworkFile,
   type FounderRequest,
   hasValidator,
   isJoining,
   type NetworkFile,
+  networkNameOf,
   parseNetworkFile,
 } from "@touchmark/tasks/internal/governance";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
+import { NO_WITNESSES_NOTE, WITNESS_FLAGS, type WitnessFlags, witnessesOf } from "../settings/witnesses.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
 import { objectOf } from "../terminal/output.ts";
@@ -21,7 +25,7 @@ const FOUNDER_QUESTION =
   "Are the members and rules as agreed, and have the others confirmed this fingerprint?";
 const NEWCOMER_QUESTION = "Has the sender confirmed this fingerprint, and another member the genesis digest?";
 
-interface JoinFlags extends TlsFlags {
+interface JoinFlags extends TlsFlags, WitnessFlags {
   readonly fingerprint?: string;
   readonly newKey?: boolean;
 }
@@ -60,6 +64,18 @@ function backupAdvice({ path, recoveryKeyFile }: OperatorDirectory, request: Fou
   ];
 }
 
+/** A repeated command without --witness, for example to replace a lost key, keeps the saved witnesses. */
+function witnessesFor(
+  { networks }: Session,
+  network: NetworkFile,
+  request: FounderRequest,
+  flags: JoinFlags,
+): Witnesses | undefined {
+  const saved = new Map(networks.all).get(networkNameOf(request));
+  const isSameChain = isDeepStrictEqual(saved?.genesis, network.genesisJson);
+  return witnessesOf(flags) ?? (isSameChain ? saved?.witnesses : undefined);
+}
+
 async function joinWithoutValidator(
   session: Session,
   network: NetworkFile,
@@ -73,12 +89,15 @@ async function joinWithoutValidator(
       "Pass its API with --node, such as --node https://node.acme.example:7702. It need not be running yet.",
     );
   }
+  const witnesses = witnessesFor(session, network, request, flags);
   await review(session, network, request, flags);
-  session.networks.put(request.network, { nodes, genesis: objectOf(network.genesisJson) });
+
+  session.networks.put(request.network, { nodes, genesis: objectOf(network.genesisJson), witnesses });
   session.networks.use(request.network);
   session.out.note(
     "",
     `Saved the network ${request.network}.`,
+    ...(witnesses === undefined ? NO_WITNESSES_NOTE : []),
     ...backupAdvice(new OperatorDirectory(session), request),
   );
 }
@@ -94,16 +113,18 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
   if (!hasValidator(request)) return await joinWithoutValidator(session, network, request, flags);
 
   const tls = await readTls(io, flags, endpointOf(request).host);
+  const witnesses = witnessesFor(session, network, request, flags);
   const secret = await directory.openSecret(network);
   // An operator that replaces a key has compared this file's fingerprint before, perhaps years ago.
   const wasAccepted = flags.newKey === true && directory.readNetwork()?.fingerprint === network.fingerprint;
   if (!wasAccepted) await review(session, network, request, flags);
 
-  const plan = { network, request, secret, tls, hasNewKey: flags.newKey === true };
+  const plan = { network, request, secret, tls, witnesses, hasNewKey: flags.newKey === true };
   const isNew = await new NodeHome(session, directory).create(plan);
   out.note(
     "",
     isNew ? `Created the node's home in ${root}.` : `The node's home in ${root} exists, and was not changed.`,
+    ...(witnesses === undefined ? NO_WITNESSES_NOTE : []),
     ...backupAdvice(directory, request),
     `Next, run: sudo touchmark node service install --home ${root}`,
     "To run the node in the foreground instead: touchmark node start",
@@ -121,6 +142,7 @@ export const addJoinCommand = command("node setup join <file>", {
       "The fingerprint that the other members have confirmed. Without it, you are asked",
     ],
     ...TLS_FLAGS,
+    ...WITNESS_FLAGS,
     ["--new-key", "Create a new validator key, because the node's first home is lost"],
   ],
 }).onSession(joinNetwork);

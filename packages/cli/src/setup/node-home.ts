@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { newKey } from "@touchmark/client/keys";
+import type { Witnesses } from "@touchmark/client/light";
 import {
   encryptionKeyPathOf,
   listenHostOf,
@@ -33,6 +34,7 @@ export interface HomePlan {
   readonly request: OperatorRequest;
   readonly secret: LedgerSecret | undefined;
   readonly tls: ApiTls | undefined;
+  readonly witnesses: Witnesses | undefined;
   /** Whether to create a validator key, because the first home is lost. */
   readonly hasNewKey: boolean;
 }
@@ -88,7 +90,10 @@ export class NodeHome {
         throw usageError(`${this.session.root} is the home of another node`, "Use another --home.");
       }
       if (accepted.fingerprint === plan.network.fingerprint && existsSync(this.at(KEY_FILE))) {
-        if (plan.tls === undefined || this.hasCertificate(plan.tls)) return wasInterrupted;
+        if (plan.tls === undefined || this.hasCertificate(plan.tls)) {
+          this.updateWitnesses(plan);
+          return wasInterrupted;
+        }
         if (this.hasRun()) {
           throw usageError(
             `the node in ${this.session.root} has already run, so this command cannot change its certificate`,
@@ -120,6 +125,14 @@ export class NodeHome {
   private hasCertificate({ cert }: ApiTls): boolean {
     const path = this.at(TLS_FILES.cert);
     return existsSync(path) && readFileSync(path, "utf8") === cert;
+  }
+
+  /** The user may have changed the saved network's nodes since the home was created. */
+  private updateWitnesses({ request, witnesses }: HomePlan): void {
+    const { networks } = this.session;
+    const name = networkNameOf(request);
+    const saved = new Map(networks.all).get(name);
+    if (saved !== undefined && witnesses !== undefined) networks.put(name, { ...saved, witnesses });
   }
 
   private hasRun(): boolean {
@@ -156,7 +169,7 @@ export class NodeHome {
 
   private build(plan: HomePlan): void {
     const { session, directory, staging } = this;
-    const { network, secret, tls } = plan;
+    const { network, secret, tls, witnesses } = plan;
     const home = join(staging, "new");
     const genesisFile = join(directory.path, "genesis.json");
     const secretFile = join(staging, "ledger.secret");
@@ -182,7 +195,11 @@ export class NodeHome {
 
     writeJson(directory.networkFile, network.json);
     const name = networkNameOf(plan.request);
-    session.networks.put(name, { nodes: [apiUrlOf(plan)], genesis: objectOf(network.genesisJson) });
+    session.networks.put(name, {
+      nodes: [apiUrlOf(plan)],
+      genesis: objectOf(network.genesisJson),
+      witnesses,
+    });
     session.networks.use(name);
     renameSync(home, this.ready);
   }

@@ -81,6 +81,7 @@ import {
   type LightApiOptions,
   type OpenResponse,
   type PageOptions,
+  type ProofOptions,
   type Request,
   requestOf,
 } from "./light-api.ts";
@@ -164,6 +165,10 @@ export class Api extends LightApi {
         bytesToHex((await this.signIn(credentials.signer)).token),
       );
     }
+  }
+
+  get hasApiKey(): boolean {
+    return this.#apiKey !== undefined;
   }
 
   /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
@@ -279,7 +284,10 @@ export class Api extends LightApi {
   }
 
   /** N-452: returns the unverified proofs of several state entries under one state root. */
-  async proofs(keys: readonly Uint8Array[], { signal }: CallOptions = {}): Promise<readonly ProofResponse[]> {
+  async proofs(
+    keys: readonly Uint8Array[],
+    { signal }: ProofOptions = {},
+  ): Promise<readonly ProofResponse[]> {
     const { finality, entries } = await this.call(getEntryProofs, { body: keys, signal });
     return entries.map((it) => ({ ...it, height: finality.height, stateRoot: finality.stateRoot, finality }));
   }

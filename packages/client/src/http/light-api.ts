@@ -63,6 +63,11 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface ProofOptions extends CallOptions {
+  /** N-164: lets an `Api` with several nodes pass over one that is behind. It verifies nothing. */
+  readonly minHeight?: number | undefined;
+}
+
 export interface PageOptions extends CallOptions {
   /** The `next` value of the previous page. */
   readonly after?: string;
@@ -128,9 +133,9 @@ function parseOrigin(url: string): string {
 }
 
 export class LightApi {
-  readonly url: string;
   readonly timeoutMs: number;
   readonly upgradePause: UpgradePause;
+  private readonly origin: string;
   private readonly fetch: Fetch;
   /** As the node reports it. It only causes a warning, and chooses between error messages. */
   private ledgerVersion = LEDGER_VERSION;
@@ -138,11 +143,15 @@ export class LightApi {
   private onLaterVersion: LightApiOptions["onLaterVersion"];
 
   constructor(options: LightApiOptions) {
-    this.url = parseOrigin(options.url);
+    this.origin = parseOrigin(options.url);
     this.fetch = options.fetch ?? standardFetch;
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     this.upgradePause = new UpgradePause(options.upgradePause);
     this.onLaterVersion = options.onLaterVersion;
+  }
+
+  get url(): string {
+    return this.origin;
   }
 
   /** N-378: whether the node says that it runs a later ledger version than this client. */
@@ -159,7 +168,7 @@ export class LightApi {
   }
 
   /** Returns the unverified proof of a state entry. Use `LightClient` to verify it. */
-  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<ProofResponse> {
+  async proof(key: Uint8Array, { signal }: ProofOptions = {}): Promise<ProofResponse> {
     const result = await this.call(getProof, { key, signal });
     if (!equalBytes(result.key, key)) throw this.malformed("got the proof of a different entry");
     return result;

@@ -8,16 +8,17 @@ import {
   PORTABLE_CRYPTO,
   refreshTrust as refreshTrustWith,
   type TrustPoint,
+  type WitnessConnector,
   type WitnessSource,
 } from "@touchmark/light";
-import { LightApi } from "../http/light-api.ts";
+import { LightApi, withTimeout } from "../http/light-api.ts";
 
 /** For all requests to one witness, so that a slow witness cannot block the client. */
 const WITNESS_TIMEOUT_MS = 10_000;
 
-function connectToWitness(url: string): WitnessSource {
+function connectToWitness(url: string, finished?: AbortSignal): WitnessSource {
   const api = new LightApi({ url });
-  const signal = AbortSignal.timeout(WITNESS_TIMEOUT_MS);
+  const signal = withTimeout(finished, WITNESS_TIMEOUT_MS);
   return {
     url,
     proof: (key) => api.proof(key, { signal }),
@@ -30,7 +31,7 @@ function connectToWitness(url: string): WitnessSource {
 }
 
 interface CompleteOptions extends Omit<LightOptions, keyof LightCrypto>, LightCrypto {
-  readonly witnessAt: (url: string) => WitnessSource;
+  readonly witnessAt: WitnessConnector;
 }
 
 /** Adds the portable cryptography and witnesses over HTTP, unless the caller has chosen others. */

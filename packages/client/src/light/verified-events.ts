@@ -1,7 +1,7 @@
 /** N-158: reads the ledger's events with proofs, so that a node cannot alter, add or hide any unnoticed. */
 
 import type { EventsProofResponse, FeedEvent, ProvenEvent } from "@touchmark/api";
-import { toTxid } from "@touchmark/core";
+import { must, toTxid } from "@touchmark/core";
 import {
   type LightOptions,
   type TrustPoint,
@@ -15,6 +15,7 @@ import type { Api } from "../http/api.ts";
 import { backoffMs, systemTimer } from "../http/backoff.ts";
 import { type FeedOptions, parseCursor } from "../http/events.ts";
 import { LightClient } from "./light-client.ts";
+import { NodeSelector } from "./node-selector.ts";
 import { digestOfEvent, valueOfEvent } from "./proven-event.ts";
 
 export interface VerifiedFeedOptions extends Omit<FeedOptions, "idleTimeoutMs"> {
@@ -153,7 +154,7 @@ function isLasting(error: ApiError | ClientError): boolean {
   return error.code !== "NODE_UNREACHABLE" && error.code !== "NODE_TIMEOUT";
 }
 
-/** Like `readEvents`, but every event is proven. After a failure, reading resumes on the next node. */
+/** Like `readEvents`, but every event is proven. It reads from a current node, or after a failure from the next one. */
 export async function* readVerifiedEvents(
   options: VerifiedFeedOptions,
 ): AsyncGenerator<FeedEvent, void, void> {
@@ -161,19 +162,23 @@ export async function* readVerifiedEvents(
   const { apis, signal = new AbortController().signal, retryTimer = systemTimer } = options;
   const nodes = apis.map((api) => ({ api, light: new LightClient(api, trusted, options.light) }));
   const feed = new VerifiedFeed(options);
+  const selector = NodeSelector.of({ apis, trusted, light: options.light });
 
-  let attempt = 0;
+  let attempt = apis.indexOf(await selector.select(signal));
   let failures = 0;
   let lastingFailures = 0;
   while (!signal.aborted) {
-    const node = nodes[attempt % nodes.length];
-    if (node === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+    const node = must(nodes[attempt % nodes.length], "a node");
 
     try {
       yield* await feed.readPage(node.api, node.light);
       failures = 0;
       lastingFailures = 0;
-      if (feed.isAtEnd) await retryTimer.sleep(POLL_MS, signal);
+      if (feed.isAtEnd) {
+        await retryTimer.sleep(POLL_MS, signal);
+        // N-164: a node that has fallen behind reports no error, and no new events.
+        attempt = apis.indexOf(await selector.select(signal));
+      }
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ApiError || error instanceof ClientError)) throw error;
@@ -183,6 +188,7 @@ export async function* readVerifiedEvents(
       }
 
       options.onDisconnect?.(error);
+      selector.demote(node.api);
       attempt++;
       const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
       const delayMs = backoffMs(failures, retryAfterMs, retryTimer);

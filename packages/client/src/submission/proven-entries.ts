@@ -13,7 +13,7 @@ export interface ProofReader {
 /** Reads and verifies several entries in one request. */
 export async function readProvenEntries({ api, light, signal }: ProofReader, wanted: readonly Uint8Array[]) {
   const minHeight = light.provenHeight;
-  const proofs = await api.proofs(wanted, { signal });
+  const proofs = await api.proofs(wanted, { signal, minHeight });
   for (const [index, key] of wanted.entries()) {
     const proof = proofs[index];
     if (proof === undefined || proofs.length > wanted.length) throw light.unproven("wrong number of proofs");

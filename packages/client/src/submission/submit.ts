@@ -18,6 +18,7 @@ import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { withTimeout } from "../http/light-api.ts";
 import { UPGRADE_PAUSE_MS_MAX } from "../http/upgrade-pause.ts";
 import { LightClient } from "../light/light-client.ts";
+import { NodeSelector } from "../light/node-selector.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { budgetWaitText, readSenderStorage } from "./sender-storage.ts";
 import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
@@ -122,6 +123,8 @@ class Copies {
 
 export class Submitter {
   private readonly nodes: readonly Node[];
+  /** Undefined without a trust point. */
+  private readonly selector: NodeSelector | undefined;
   private readonly chainId: string | undefined;
   private readonly retryTimer: RetryTimer;
 
@@ -129,6 +132,7 @@ export class Submitter {
     if (apis.length === 0) throw new ClientError("ADDRESS_INVALID", "empty node list");
     const shared = trusted && withSharedStore(trusted);
     this.nodes = apis.map((api) => ({ api, light: shared && new LightClient(api, shared, light) }));
+    this.selector = shared && NodeSelector.of({ apis, trusted: shared, light });
     this.chainId = trusted?.chainId;
     this.retryTimer = retryTimer;
   }
@@ -164,10 +168,19 @@ export class Submitter {
     return faultsTolerated(Math.max(nodes.length, nodes[0]?.light?.trusted.validators.length ?? 0));
   }
 
+  /** N-164: a node that is behind would report the outcome late, so the current ones come first. */
+  private async rankedNodes(signal: AbortSignal): Promise<readonly Node[]> {
+    const { nodes, selector } = this;
+    if (selector?.hasChoice !== true) return nodes;
+
+    const ranking = await selector.rank(signal);
+    return nodes.toSorted((a, b) => ranking.indexOf(a.api) - ranking.indexOf(b.api));
+  }
+
   /** One node at a time reports the outcome, so the caller's next read from its preferred node includes it. */
   private async tryInTurn(submission: Submission, copies: Copies | undefined): Promise<Outcome> {
-    const { nodes } = this;
     const { transaction, wait, signal } = submission;
+    const nodes = await this.rankedNodes(signal);
     const f = copies === undefined ? 0 : this.f;
 
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
@@ -190,6 +203,7 @@ export class Submitter {
       }
 
       // This node may lack the transaction, so another takes its place before the backoff.
+      this.selector?.demote(node.api);
       void copies?.send(others, f + 1);
 
       if (error !== undefined && error.code !== "ABORTED") cause = error;

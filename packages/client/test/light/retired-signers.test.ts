@@ -28,6 +28,7 @@ const WITNESSES = {
   "another height": reporting({ ...FORGED, height: 4 }),
   pruned: () => Promise.resolve([]),
   down: () => Promise.reject(new ClientError("NODE_UNREACHABLE", "witness")),
+  silent: () => new Promise<never>(() => undefined),
   private: () =>
     Promise.reject(new ApiError({ code: "SIGN_IN_REQUIRED", status: 401, title: "", detail: undefined })),
 } satisfies Record<string, Blocks>;
@@ -76,6 +77,11 @@ test.each<readonly [readonly Behaviour[], number, string]>([
     expect(await resultOf(openProofFile(trusted, await fileOf(FORGED), options))).toBe(code);
   },
 );
+
+test("N-163 a silent witness is not awaited once the others have confirmed a file", async () => {
+  const { trusted, options } = await userWith(["silent", "honest", "honest"]);
+  expect(await resultOf(openProofFile(trusted, await fileOf(GENUINE), options))).toBe("verified");
+});
 
 test("N-163 attack: a lying witness counts once, however its address is spelled", async () => {
   const { trusted, options } = await userWith(["lying", "down"]);

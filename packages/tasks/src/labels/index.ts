@@ -84,7 +84,7 @@ function selectSerials(goods: readonly (Item | LogisticUnit)[], serials: readonl
 /** Returns the file to print, and the number of its labels. */
 export async function printLabels(
   client: TaskClient,
-  { goods, serials = [], format = "pdf", barcode = "qr", dpi = 203, url = client.api.url }: LabelRequest,
+  { goods, serials = [], format = "pdf", barcode = "qr", dpi = 203, url = client.linkUrl }: LabelRequest,
   labelsMax = LABELS_MAX,
   toPdf = async (labels: readonly Label[]) => (await import("./pdf.ts")).labelsToPdf(labels),
 ): Promise<{ readonly bytes: Uint8Array; readonly count: number }> {

@@ -6,10 +6,12 @@ import {
   ApiError,
   buildTransaction,
   ClientError,
+  currentNodeApi,
   DEFAULT_VALIDITY,
   failureDetails,
   InputError,
   isSafeToSignAgain,
+  NodeSelector,
   type Outcome,
   op,
   previewError,
@@ -141,7 +143,7 @@ export interface FileParsers {
 }
 
 export interface TaskClientOptions {
-  /** The nodes in order of preference. The first one serves reads. */
+  /** The nodes in order of preference. The first one that is current serves reads (N-164). */
   readonly apis: readonly Api[];
   /** From `trustGenesis`. */
   readonly trusted: TrustPoint;
@@ -291,7 +293,10 @@ async function buildStep(build: BuildStep): Promise<BuiltStep> {
 
 export class TaskClient implements StepContext {
   readonly options: TaskClientOptions;
+  /** Reads from a current node. */
   readonly api: Api;
+  /** The first node's URL, for links. Unlike `api.url`, it does not change when that node is behind. */
+  readonly linkUrl: string;
   readonly light: LightClient;
   readonly chainId: string;
   readonly proofs: ProofBuilder;
@@ -301,6 +306,7 @@ export class TaskClient implements StepContext {
   readonly hasher: StreamHasher;
   readonly store: RunStore;
   readonly submitter: Submitter;
+  private readonly selector: NodeSelector;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations<Summary, readonly Op[]>({
     show: (summary) => this.show(summary),
@@ -321,11 +327,15 @@ export class TaskClient implements StepContext {
     // N-157: every client made from these options renews the trust for the others.
     const trusted = withSharedStore(options.trusted);
     const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
-    const [api] = apis;
-    if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+    const [first] = apis;
+    if (first === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+    const nodes = { apis, trusted, light: options.crypto };
+    const api = currentNodeApi(nodes);
 
     this.options = { ...options, trusted };
     this.api = api;
+    this.linkUrl = first.url;
+    this.selector = NodeSelector.of(nodes);
     // A client without a registered key reads as an outsider.
     const viewer = () => this.me().catch(() => undefined);
     this.light = new LightClient(api, trusted, { ...options.crypto, viewer });
@@ -337,6 +347,11 @@ export class TaskClient implements StepContext {
     this.hasher = options.crypto?.hasher ?? portableHasher;
     this.store = options.dryRun === true ? dryRunStore(store) : store;
     this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
+  }
+
+  /** All nodes with the current ones first, for a caller that tries them in turn. */
+  rankedApis(): Promise<readonly Api[]> {
+    return this.selector.rank(this.signal);
   }
 
   async signer(): Promise<AsyncSigner> {

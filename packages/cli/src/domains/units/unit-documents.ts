@@ -32,7 +32,7 @@ async function publicUrl(cli: Invocation, product: Product, base: string | undef
   const { session, client } = cli;
   const { id: unit } = product;
   if (session.channel === undefined) {
-    return (await import("@touchmark/standards")).unitUrl(base ?? client.api.url, product);
+    return (await import("@touchmark/standards")).unitUrl(base ?? client.linkUrl, product);
   }
   return await withInvocation(session.on(undefined), {}, async ({ client: main }) => {
     const id = await disclosureIdIn({ main, channel: client }, { kind: "unit", id: unit });
@@ -41,7 +41,7 @@ async function publicUrl(cli: Invocation, product: Product, base: string | undef
         `The QR code works once you run \`touchmark channel disclose ${session.channel} ${idToText("unit", unit)}\`.`,
       );
     }
-    return disclosureUrl(base ?? main.api.url, id);
+    return disclosureUrl(base ?? main.linkUrl, id);
   });
 }
 
@@ -106,7 +106,7 @@ const passportPageCommand = command("unit passport-page", {
     );
   }
 
-  const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [cli.client.api.url];
+  const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [cli.client.linkUrl];
   if (nodes.length > STATIC_NODES_MAX) {
     throw usageError(`got ${nodes.length} nodes`, `Pass --read-from at most ${STATIC_NODES_MAX} times.`);
   }

@@ -55,7 +55,7 @@ async function exportUntp(cli: Invocation, unit: Id<"unit">, flags: ExportFlags)
   const did = await checkDid(flags.did);
   const signer = await cli.client.signer();
   const proof = await exportPassport(api, trusted, { unit }, crypto);
-  const input = { proof, trusted, crypto, did, baseUrl: flags.url ?? api.url };
+  const input = { proof, trusted, crypto, did, baseUrl: flags.url ?? cli.client.linkUrl };
   const { issueCredential } = await loadStandards();
   const issued = await issueCredential(input, signer);
   if (issued.role === "third party") {
@@ -65,7 +65,7 @@ async function exportUntp(cli: Invocation, unit: Id<"unit">, flags: ExportFlags)
 }
 
 async function exportAas({ client }: Invocation, unit: Id<"unit">, flags: ExportFlags): Promise<Export> {
-  const { street, postcode, city, url: baseUrl = client.api.url } = flags;
+  const { street, postcode, city, url: baseUrl = client.linkUrl } = flags;
   if (!street || !postcode || !city) {
     throw usageError(
       "a nameplate needs the maker's address, which is not on the ledger",
@@ -121,7 +121,7 @@ const exportCommand = command("unit export <unit>", {
   const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
   saveOutput(file, text);
 
-  const { url = cli.client.api.url } = flags;
+  const { url = cli.client.linkUrl } = flags;
   if (isLoopbackUrl(url)) {
     cli.warn(
       `The product's id starts with ${url}, which only this computer can reach. Before you share the file, export it again with --url and a public address.`,

@@ -75,7 +75,7 @@ export interface ExcerptNode {
 }
 
 async function fetchExcerpt({ api, light }: ExcerptNode, keys: readonly Uint8Array[], minHeight: number) {
-  const proofs = await api.proofs(keys);
+  const proofs = await api.proofs(keys, { minHeight });
   const head = proofs.find((it) => equalBytes(it.key, HEAD_KEY));
   if (head === undefined) throw light.unproven("the response has no ledger head");
   await light.verifyHead(head);

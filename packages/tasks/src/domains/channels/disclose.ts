@@ -230,7 +230,7 @@ export const disclose = task({
       ),
     );
     const id = disclosureIdOf(main.light.chain, channelId, subject);
-    return { id, url: disclosureUrl(main.api.url, id) };
+    return { id, url: disclosureUrl(main.linkUrl, id) };
   },
   report({ input, result }) {
     const disclosure = idToText("dscl", result.id);

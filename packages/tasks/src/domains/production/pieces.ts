@@ -163,7 +163,7 @@ export interface LotPiece {
 export async function piecesOfLot(
   client: TaskClient,
   lot: Id<"lot">,
-  base = client.api.url,
+  base = client.linkUrl,
 ): Promise<readonly LotPiece[]> {
   return (await readPieces(client, lot)).map((piece) => {
     const token = tokenToText(piece);

@@ -54,7 +54,7 @@ function newToken(): Digest {
 
 async function linkOf(client: TaskClient, reference: string) {
   const { token } = await findDelivery(client, reference);
-  return { link: token && deliveryUrl(client.api.url, token) };
+  return { link: token && deliveryUrl(client.linkUrl, token) };
 }
 
 export const SUBCONTRACT_BYTES_MAX = DELIVERY_REFERENCE_BYTES_MAX - SUBCONTRACT_PREFIX.length;

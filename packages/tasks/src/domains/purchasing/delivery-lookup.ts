@@ -147,7 +147,7 @@ export async function deliveryRows(
         ...(await nameItem(client, item)),
         ...customer,
         note,
-        link: token && deliveryUrl(client.api.url, token),
+        link: token && deliveryUrl(client.linkUrl, token),
       });
     }
   }
@@ -223,7 +223,7 @@ export async function readDeliveryPage(client: TaskClient, delivery: OutsideDeli
     customerOrder: subcontract === undefined ? note.customerOrder : undefined,
     receiver: partners.describe(partner),
     isNameLocked: partners.isLocked,
-    link: token && deliveryUrl(client.api.url, token),
+    link: token && deliveryUrl(client.linkUrl, token),
     items: await Promise.all(
       note.items.map(async (it) => await nameItem(client, await withTakeBacks(client, it))),
     ),

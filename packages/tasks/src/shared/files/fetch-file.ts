@@ -156,7 +156,7 @@ async function downloadToSpool(
 ): Promise<void> {
   const { hasher, spool, signal } = client;
   const onProgress = (done: number) => client.progress({ message: "Downloading", done, total: size });
-  const { apis } = client.options;
+  const apis = await client.rankedApis();
 
   for (let attempt = 1; ; attempt++) {
     const api = apis[(attempt - 1) % apis.length] ?? client.api;

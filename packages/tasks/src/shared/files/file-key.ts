@@ -215,7 +215,8 @@ export async function recoverKey(
 
   client.progress({ message: "Collecting key shares" });
   const binding = bindingOf(client, file);
-  const outcomes = await collectShares(client.options.apis, { request, binding, custody, recipient, signal });
+  const apis = await client.rankedApis();
+  const outcomes = await collectShares(apis, { request, binding, custody, recipient, signal });
   const shares = outcomes.flatMap(({ outcome }) => (outcome.kind === "valid" ? [outcome.share] : []));
   if (shares.length < custody.threshold) {
     const lines = await Promise.all(outcomes.map(async (it) => `  ${await describe(client, it)}`));

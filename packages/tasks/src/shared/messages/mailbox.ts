@@ -52,7 +52,7 @@ export async function storeEnvelope(client: TaskClient, body: Envelope): Promise
   let failure: unknown;
   for (let attempt = 0; attempt < STORE_ATTEMPTS_MAX; attempt++) {
     if (attempt > 0) await client.sleep(STORE_RETRY_MS * 2 ** attempt);
-    for (const api of client.options.apis) {
+    for (const api of await client.rankedApis()) {
       try {
         const { copies, required } = await api.call(storeMessage, { body, signal: client.signal });
         if (copies >= required) return;
