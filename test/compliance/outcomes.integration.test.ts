@@ -297,6 +297,23 @@ test("N-158 a node that hides a block or the end of the chain is detected, and t
   ]);
 });
 
+test("N-164 the verified feed and the submitter pass over a first node that does not respond", async () => {
+  const node = await sharedNode();
+  const paths = new Set<string>();
+  const hanging: Fetch = (url, { signal }) => {
+    paths.add(new URL(url).pathname + new URL(url).search);
+    return new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+  };
+  const apis = [new Api({ url: node.api.url, fetch: hanging }), node.api];
+
+  const { kind, height } = await submitterOf(...apis).submit(node.sign(node.transfer(1)));
+  const events = await readAll({ apis, from: `${height}.0` });
+
+  expect(kind).toBe("ok");
+  expect(events).toMatchObject([{ cursor: `${height}.1` }]);
+  expect([...paths].filter((it) => /wait=final|proofs\/events/.test(it))).toEqual([]);
+});
+
 test("N-158 events that the caller may not see are counted, and rejected unless the caller accepts that", async () => {
   const node = await ProvableNode.start({ access: "members" });
   const height = await node.node.loop.commit([node.sign(node.transfer(1)).bytes]);

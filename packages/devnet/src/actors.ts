@@ -79,6 +79,8 @@ export class Actors {
     const localKey = (publicKey: Uint8Array) => this.printerKey(publicKey);
     return new TaskClient({
       apis,
+      // Each step of a demo needs the result of the previous one, which another participant has sent.
+      readsFromFirstNode: true,
       trusted,
       key,
       localKey,

@@ -10,11 +10,13 @@ import { systemTimer } from "../http/backoff.ts";
 import { LightClient } from "./light-client.ts";
 
 export interface NodeListOptions {
-  /** The nodes in order of preference. Clients that get the same array share their comparisons. */
+  /** The nodes in order of preference. Clients with the same array share the first client's selector. */
   readonly apis: readonly Api[];
   /** From `trustGenesis`. If the function finds no trust point, every node that responds counts as current. */
   readonly trusted: TrustPoint | (() => Promise<TrustPoint | undefined>);
   readonly light?: LightOptions | undefined;
+  /** Compares no nodes. Clients with the same first node then see each other's transactions at once. */
+  readonly readsFromFirstNode?: boolean | undefined;
 }
 
 /** How long to wait for the first proof, which may need a sign-in or the witnesses. */
@@ -33,6 +35,16 @@ const UNKNOWN_HEIGHT = 0;
 
 const selectors = new WeakMap<readonly Api[], NodeSelector>();
 
+/** The nodes that may serve reads. */
+function candidatesOf({ apis, readsFromFirstNode }: NodeListOptions): readonly Api[] {
+  const [first] = apis;
+  if (first === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+  if (readsFromFirstNode === true) return [first];
+
+  // A node that does not accept the caller's API key would silently leave out private records.
+  return first.hasApiKey ? apis.filter((it) => it.hasApiKey) : apis;
+}
+
 export class NodeSelector {
   /** The highest height that any node has proven. */
   provenHeight = 0;
@@ -45,13 +57,8 @@ export class NodeSelector {
   private readonly demotedUntil = new Map<Api, number>();
 
   private constructor(options: NodeListOptions) {
-    const { apis } = options;
-    const [first] = apis;
-    if (first === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
-
     this.options = options;
-    // A node that does not accept the caller's API key would silently leave out private records.
-    this.candidates = first.hasApiKey ? apis.filter((it) => it.hasApiKey) : apis;
+    this.candidates = candidatesOf(options);
   }
 
   /** A server creates a client for each request, and must not compare its nodes each time. */

@@ -175,6 +175,14 @@ test.each<readonly [string, readonly Behaviour[], readonly number[]]>([
   expect(apis.map((it) => it.requests)).toEqual(requests);
 });
 
+test("N-164 a client that must read from its first node asks no other", async () => {
+  const apis = [new FakeNode({ height: 10 }, 0), new FakeNode({ height: 20 }, 1)];
+  const api = currentNodeApi({ apis, trusted: TRUSTED, readsFromFirstNode: true });
+
+  expect((await read(new LightClient(api, TRUSTED, user.crypto))).result).toBe(10);
+  expect(apis.map((it) => it.requests)).toEqual([2, 0]);
+});
+
 test("N-164 if every node is down, a read fails with the reason", async () => {
   const { light } = connect({ height: 20, isDown: true }, { height: 20, isDown: true });
   expect((await read(light)).result).toBe("NODE_UNREACHABLE");

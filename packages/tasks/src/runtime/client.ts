@@ -145,6 +145,8 @@ export interface FileParsers {
 export interface TaskClientOptions {
   /** The nodes in order of preference. The first one that is current serves reads (N-164). */
   readonly apis: readonly Api[];
+  /** Reads even from a first node that is behind. Clients with the same one see each other's transactions at once. */
+  readonly readsFromFirstNode?: boolean | undefined;
   /** From `trustGenesis`. */
   readonly trusted: TrustPoint;
   /** The default is portable. In Node, `NATIVE_CRYPTO` is much faster. */
@@ -329,7 +331,7 @@ export class TaskClient implements StepContext {
     const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
     const [first] = apis;
     if (first === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
-    const nodes = { apis, trusted, light: options.crypto };
+    const nodes = { apis, trusted, light: options.crypto, readsFromFirstNode: options.readsFromFirstNode };
     const api = currentNodeApi(nodes);
 
     this.options = { ...options, trusted };
