@@ -87,6 +87,7 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName | "design" | "production
   chain: async (program, { disabled, needsVerbs, sessionOf }) => {
     (await import("./monitoring/top.ts")).addTopCommand(program, sessionOf);
     (await import("./chain/queries.ts")).addQueryCommands(program, sessionOf);
+    (await import("./monitoring/network-commands.ts")).addNetworkCommands(program, sessionOf);
     (await import("./chain/queries.ts")).addEventsCommand(program, sessionOf);
     (await import("./chain/proof.ts")).addProofCommands(program, sessionOf);
     (await import("./chain/tx.ts")).addTransactionCommands(program, sessionOf);

@@ -207,10 +207,11 @@ describe("queries", () => {
     [["chain", "status"], "story-0011223344556677"],
     [["chain", "block"], "No blocks yet"],
     [["chain", "block", "1"], "stateRoot"],
-    [["chain", "validators"], "ACTIVE"],
+    [["chain", "validators"], "MEMBER"],
     [["chain", "peers"], "inbound"],
     [["chain", "peers"], "role"],
-    [["chain", "clocks"], "-42"],
+    [["chain", "clocks"], "-0 ms"],
+    [["chain", "clocks", "--json"], '"offset":-42'],
     [["pay", "balance", ACCOUNT], "No balances"],
   ])("%j prints readable output", async (argv, expected) => {
     const { code, out, err } = await user.run(...argv);

@@ -61,6 +61,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         nextSecret: undefined,
       },
       health: { isConnected: at < 2, release, supported: 1, ping, absence: undefined },
+      voting: at < 2 ? "VOTING" : "NOT_VOTING",
     })),
   };
   const checks = [{ check: "peers", status: "warning", message: `${names[1]} is not connected.` }];
@@ -76,8 +77,18 @@ test("N-535 the picture has the rates of the last complete interval, the leader 
   expect(text).toMatch(/^Finality +25 ms mean, 80 ms max/m);
   expect(text).toContain("epoch 2, view 5, leader Bolt");
   expect(text).toContain("View change 0 ms ago, replaced Acme. No block arrived in time");
-  expect(text).toMatch(/^01010101\* active +up +3 +-2.5 ms +1 ms +1.2.3 \(1\) +Bolt$/m);
-  expect(text).toMatch(/^02020202 +active +down /m);
+  expect(text).toMatch(/^01010101\* member +yes +up +3 +-2.5 ms +1 ms +1.2.3 \(1\) +Bolt$/m);
+  expect(text).toMatch(/^02020202 +member +no +down /m);
+});
+
+test.each([
+  [["Acme", "Bolt"], "2 of 2 validators vote. The chain needs 2."],
+  [
+    ["Acme", "Bolt", "Cast", "Dome"],
+    "2 of 4 validators vote. The chain needs 3, so it has lost its quorum. Not voting: Cast, Dome.",
+  ],
+])("N-1012 the picture of %j says whether a quorum votes", (names, summary) => {
+  expect(draw(stateOf(names), 120)).toContain(`Voting      ${summary}`);
 });
 
 test("N-535 control characters in names and versions never reach the terminal", () => {

@@ -225,6 +225,7 @@ export class InProcessChain {
           consensus: undefined,
           mempool: 0,
           members: [],
+          voting: keys.map((it) => ({ key: it, isVoting: true })),
           viewChanges: [],
         },
       }),

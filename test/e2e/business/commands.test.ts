@@ -34,7 +34,7 @@ async function rowsOf(line: string) {
 const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] = [
   ["chain status", "finalHeight"],
   ["chain block", "stateRoot"],
-  ["chain validators", "ACTIVE"],
+  ["chain validators", "MEMBER"],
   ["chain validators", "name"],
   ["chain block 1", "signers"],
   ["chain peers", "No peers connected"],

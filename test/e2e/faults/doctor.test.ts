@@ -190,7 +190,7 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
       top(`--node ${network.urlOf(3)} --json`),
     ]);
     expect(local.out).toMatch(/^Disk +.* free/m);
-    expect(local.out.match(/^[0-9a-f]{8}\*? +active +(?:self|up) .* Registrar \d$/gm)).toHaveLength(4);
+    expect(local.out.match(/^[0-9a-f]{8}\*? +member +yes +(?:self|up) .* Registrar \d$/gm)).toHaveLength(4);
     expect(JSON.parse(remote.out)).toMatchObject({
       status: { peers: 3 },
       consensus: { view: expect.anything() },

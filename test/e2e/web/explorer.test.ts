@@ -46,16 +46,25 @@ test("the validators page shows view changes, a search opens a record by the sta
   const bob = idToText("acct", actors.account("bob"));
   const page = await visit("/explorer/validators");
   await page.getByText("This node", { exact: true }).waitFor();
-  // The test chain has no consensus, so it has no leader and never changes its view.
+  await page.getByText("This page shows membership, not health").waitFor();
+  const membership = await card(page, "Validator set").innerText();
+  expect(membership).toContain("Member");
+  expect(membership).not.toMatch(/active|voting/i);
+  await checkLayout(page, "validators for any reader");
+
+  // The test chain has no consensus, so it has no leader, never changes its view and misses no vote.
   await alterResponses(page, "**/v1/overview", (body) => {
     const overview = JSON.parse(body);
     const [{ key, name }] = overview.validators;
     const change = { time: overview.time, epoch: 0, height: 1, view: 1, previousLeader: { key, name } };
     const viewChanges = [{ ...change, reason: "P-5 TIMER" }];
-    return JSON.stringify({ ...overview, consensus: { view: 1, leader: key }, viewChanges });
+    const validators = overview.validators.with(0, { ...overview.validators[0], voting: "NOT_VOTING" });
+    return JSON.stringify({ ...overview, consensus: { view: 1, leader: key }, validators, viewChanges });
   });
   await card(page, "Latest view changes").getByText("No block arrived in time").waitFor();
   await card(page, "Validator set").getByText("Leader", { exact: true }).waitFor();
+  await card(page, "Validator set").getByText("Not voting", { exact: true }).waitFor();
+  await page.getByRole("alert").getByText("it has lost its quorum").waitFor();
   await checkLayout(page, "validators after a view change");
   await search(page, bob.slice(0, 14));
   await page.getByRole("heading", { level: 1, name: /bob/i }).waitFor();

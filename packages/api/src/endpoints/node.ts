@@ -173,7 +173,8 @@ export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
 
 export const listValidators = get("/v1/validators", {
   visibility: "public",
-  description: "Lists the validators of the current epoch, and those that are joining or leaving.",
+  description:
+    "Lists the validators of the current epoch, and those that are joining or leaving. A status describes membership, not health.",
   response: jsonResponse("The validators.", validatorsResponse),
 });
 
@@ -256,7 +257,7 @@ const overviewValidator = tuple({
   key: publicKey,
   /** The name of the participant that operates it. */
   name: optional(text(1, 64)),
-  /** The status in its record, such as ACTIVE. */
+  /** The status in its record, such as ACTIVE. It describes membership, and says nothing about health. */
   status: text(1, 16),
   isInSet: boolean,
   hasRecoveryKey: boolean,
@@ -264,6 +265,8 @@ const overviewValidator = tuple({
   nextSecret: optional(digestSchema),
   /** Absent unless the caller may read /v1/clocks. */
   health: optional(validatorHealth),
+  /** N-1012: absent outside the set, and unless the caller operates a current validator or may read /v1/clocks. */
+  voting: trailing(choice(["VOTING", "NOT_VOTING", "UNKNOWN"])),
 });
 export type OverviewValidator = ValueOf<typeof overviewValidator>;
 
@@ -311,7 +314,7 @@ export type Overview = ValueOf<typeof overviewResponse>;
 export const getOverview = get("/v1/overview", {
   visibility: "filtered",
   description:
-    "Returns the network as this node sees it: heights, recent activity, the view and its leader, the mempool size and the validators. The operator also receives each validator's connection, lag, clock offset and version, and the latest view changes that this node observed.",
+    "Returns the network as this node sees it: heights, recent activity, the view and its leader, the mempool size and the validators. The operator of a current validator also learns which validators are voting. This node's operator receives that too, with each validator's connection, lag, clock offset and version, and the latest view changes that this node observed.",
   response: jsonResponse("The overview.", overviewResponse),
   problems: ["NODE_UNRESPONSIVE"],
 });

@@ -1,24 +1,18 @@
 import {
   blockResponse,
   blocksResponse,
-  clocksResponse,
   digestsToText,
   type FeedEvent,
   feedEvent,
   getLedgerVersions,
   type LedgerVersions,
   listBlocks,
-  listClocks,
-  listPeers,
-  listValidators,
   otherBuildsToText,
-  peersResponse,
   readinessToText,
   scheduleToText,
   statusResponse,
   validatorName,
   validatorNames,
-  validatorsResponse,
   versionsResponse,
 } from "@touchmark/api";
 import { allItems, eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
@@ -136,67 +130,6 @@ const statusCommand = command("chain status", {
   out.record({ ...status, ...(!isJson && { consensus }), ...details });
 });
 
-const validatorsCommand = command("chain validators", {
-  summary: "List validators",
-  examples: ["chain validators"],
-  csv: true,
-}).onSession(async ({ api, out }) => {
-  const rows = rowsOf(toJson(validatorsResponse, await api.call(listValidators))).map(
-    ({ record, ...it }) => ({
-      ...it,
-      ...objectOf(record),
-      hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
-    }),
-  );
-  const rotation = rows.some((it: Row) => it["nextSecret"]) ? ["nextSecret"] : [];
-  out.list(
-    ["name", "key", "status", "isInSet", "hasRecoveryKey", "participant", ...rotation],
-    rows,
-    "No validators.",
-  );
-  out.unproven();
-});
-
-const peersCommand = command("chain peers", {
-  summary: "List the node's peers with their roles and scores, and its bans",
-  examples: ["chain peers --api-key-file node.key"],
-  csv: ["peers", "bans"],
-}).onSession(async ({ api, out, isCsv }) => {
-  const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
-  const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
-  const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
-  const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
-
-  const columns = [
-    "key",
-    "role",
-    "address",
-    "direction",
-    "wireVersion",
-    "bytesIn",
-    "bytesOut",
-    "queuedBytes",
-    "score",
-  ];
-  out.list(columns, rows, "No peers connected.", { table: "peers" });
-
-  const banned = rowsOf({ items: bans });
-  if (banned.length > 0 || isCsv) {
-    out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
-  }
-});
-
-const clocksCommand = command("chain clocks", {
-  summary: "Show each validator's clock offset from the node, in nanoseconds",
-  examples: ["chain clocks --api-key-file node.key"],
-  csv: true,
-}).onSession(async ({ api, out }) => {
-  const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));
-  out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
-    times: ["measuredAt"],
-  });
-});
-
 interface EventsOptions {
   readonly from?: string;
   readonly limit?: string;
@@ -276,10 +209,4 @@ export const addEventsCommand = command("chain events", {
   }
 });
 
-export const addQueryCommands = commands(
-  statusCommand,
-  blockCommand,
-  validatorsCommand,
-  peersCommand,
-  clocksCommand,
-);
+export const addQueryCommands = commands(statusCommand, blockCommand);

@@ -1,15 +1,19 @@
 /** Lays out one picture of `touchmark chain top`. All text passes through `printable`, because others choose it. */
 import {
   type ActivityInterval,
+  membershipOf,
   type Overview,
   type OverviewValidator,
   scheduleToText,
   viewChangeCause,
+  votingSummary,
+  votingText,
 } from "@touchmark/api";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { printable } from "../terminal/output.ts";
 import type { CheckResult } from "./doctor.ts";
-import type { Reading } from "./top-source.ts";
+import type { Reading } from "./local-node.ts";
+import { clockOffsetText, count, duration, NANOS_PER_MS } from "./units.ts";
 
 export type Style = "bold" | "dim" | "red" | "yellow" | "green" | "cyan";
 type Span = string | readonly [text: string, style: Style];
@@ -30,7 +34,6 @@ export interface Canvas {
   paint(style: Style, text: string): string;
 }
 
-const NANOS_PER_MS = 1e6;
 const NANOS_PER_SECOND = 1e9;
 const KEY_DIGITS = 8;
 /** `--json` has all that the node remembers. */
@@ -42,24 +45,16 @@ const BARS = "▁▂▃▄▅▆▇█";
 const CLOCK_WARNING_MS = 50;
 const COLUMNS = [
   ["KEY", 10],
-  ["STATUS", 10],
+  ["MEMBERSHIP", 11],
+  ["VOTING", 8],
   ["LINK", 8],
   ["LAG", 6],
   ["CLOCK", 10],
   ["PING", 9],
   ["VERSION", 16],
 ] as const;
-
-function count(value: number): string {
-  return value.toLocaleString("en-US", { maximumFractionDigits: value < 10 ? 1 : 0 });
-}
-
-function duration(nanos: number | bigint): string {
-  const ms = Math.abs(Number(nanos)) / NANOS_PER_MS;
-  if (ms < 1_000) return `${count(ms)} ms`;
-  if (ms < 120_000) return `${count(ms / 1_000)} s`;
-  return ms < 7_200_000 ? `${count(ms / 60_000)} min` : `${count(ms / 3_600_000)} h`;
-}
+const SUMMARY_STYLES = { healthy: "green", unknown: "yellow", degraded: "yellow", stopped: "red" } as const;
+const VOTING_STYLES = { VOTING: "green", NOT_VOTING: "red", UNKNOWN: "yellow" } as const;
 
 /** The latest values that fit, scaled to the largest of them. */
 function chart(values: readonly number[], columns: number): Span {
@@ -111,6 +106,11 @@ function viewChangeLines({ viewChanges = [], time }: Overview): readonly Line[] 
   });
 }
 
+function votingLines(overview: Overview): readonly Line[] {
+  const summary = votingSummary(overview);
+  return summary === undefined ? [] : [field("Voting", [summary.text, SUMMARY_STYLES[summary.level]])];
+}
+
 function chainLines(overview: Overview, columns: number): readonly Line[] {
   const { status, time, networkHeight, consensus, mempool, ledger, validators } = overview;
   const age = status.horizon === undefined ? "" : `, ${duration(time - status.horizon)} ago`;
@@ -128,6 +128,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
     field("Height", [count(status.finalHeight), "bold"], age, [lag, "yellow"]),
     ...activityLines(overview, columns),
     field("Consensus", `epoch ${status.epoch}${view}`),
+    ...votingLines(overview),
     ...viewChangeLines(overview),
     field("Mempool", `${count(mempool)} transaction${mempool === 1 ? "" : "s"}`),
     field("Node", `${role}, ${peers}, release ${status.version}, ledger version ${ledger.active}`, [
@@ -147,11 +148,11 @@ function healthCells({ key, health, isInSet }: OverviewValidator, { status }: Ov
   if (ping === undefined) return [isInSet ? ["silent", "yellow"] : ["up", "green"], "-", "-", "-", version];
 
   const { clockOffset, roundTrip, blocksBehind } = ping;
-  const offset = `${clockOffset < 0 ? "-" : "+"}${duration(clockOffset)}`;
+  const offset = clockOffsetText(clockOffset);
   const isSkewed = Math.abs(clockOffset) - Number(roundTrip) / 2 > CLOCK_WARNING_MS * NANOS_PER_MS;
   const lag = blocksBehind === undefined ? "-" : count(blocksBehind);
   return [
-    health.absence === undefined ? ["up", "green"] : ["absent", "red"],
+    health.absence === "silent" ? ["silent", "yellow"] : ["up", "green"],
     lag,
     isSkewed ? [offset, "yellow"] : offset,
     duration(roundTrip),
@@ -165,12 +166,14 @@ function partsOf(span: Span): readonly [text: string, style?: Style] {
 
 /** The name comes last, so that its width cannot shift a column. */
 function validatorLine(validator: OverviewValidator, overview: Overview): Line {
-  const { key, name = "", status } = validator;
+  const { key, name = "", status, voting } = validator;
   const isLeader = overview.consensus !== undefined && equalBytes(key, overview.consensus.leader);
+  const membership = membershipOf(status).toLowerCase();
   const inactiveColour = status === "SUSPENDED" ? "red" : "yellow";
   const cells: Line = [
     `${keyText(key)}${isLeader ? "*" : ""}`,
-    status === "ACTIVE" ? "active" : [status.toLowerCase(), inactiveColour],
+    status === "ACTIVE" ? membership : [membership, inactiveColour],
+    voting === undefined ? "-" : [votingText(voting), VOTING_STYLES[voting]],
     ...healthCells(validator, overview),
   ];
   const padded = COLUMNS.map(([, width], at): Span => {
@@ -212,12 +215,15 @@ function limited(lines: readonly Line[], rows: number): readonly Line[] {
 }
 
 function footerOf({ reading, checks }: TopState, hasWarnings: boolean, isLive: boolean): Line {
-  const isPublic = reading?.overview.validators.every((it) => it.health === undefined) === true;
+  const lacksHealth = reading?.overview.validators.every((it) => it.health === undefined) === true;
+  const lacksVoting = reading?.overview.validators.every((it) => it.voting === undefined) === true;
+  const doctor = `touchmark node doctor${reading === undefined ? "" : ` --home ${reading.source}`}`;
   const hints = [
     isLive && "q quits.",
     reading !== undefined && "* marks the leader.",
-    isPublic && "For all columns, pass --api-key-file.",
-    checks !== undefined && (hasWarnings ? "`touchmark node doctor` has the fixes." : "All checks pass."),
+    lacksHealth && lacksVoting && "A validator's operator sees VOTING with --as.",
+    lacksHealth && "For all columns, pass --api-key-file.",
+    checks !== undefined && (hasWarnings ? `For the fixes: ${doctor}` : "All checks pass."),
   ];
   return [[hints.filter(Boolean).join(" "), "dim"]];
 }

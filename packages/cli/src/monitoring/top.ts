@@ -105,13 +105,18 @@ class Watch {
   }
 
   private async keepChecking(): Promise<void> {
-    const { home } = this.source;
     const condition = () =>
       conditionOf(this.state.failure === undefined ? this.state.reading?.overview : undefined);
-    while (home !== undefined && !this.signal.aborted) {
+    while (!this.signal.aborted) {
+      const { home } = this.source;
+      if (home === undefined) return;
+
       const known = this.state.failure === CONNECTING ? undefined : condition();
       const checks = await checkNode(this.io, home, this.signal);
       const before = known ?? condition();
+      // Another node of a devnet has responded in the meantime, and the picture is now that node's.
+      if (home !== this.source.home) continue;
+
       this.update({ checks });
       const isHealthy = checks.every((it) => it.status === "ok" || it.status === "skipped");
       const dueAt = performance.now() + (isHealthy ? CHECK_AGE_MAX_MS : PROBLEM_AGE_MAX_MS);
@@ -129,7 +134,7 @@ interface TopFlags {
 export const addTopCommand = command("chain top", {
   summary: "Watch the network live: height, throughput, finality and each validator",
   details:
-    "Reads the local node if there is one, and then also shows its disk and the warnings of `touchmark node doctor`. Otherwise it reads the saved network. The figures are one node's view, and are not verified. Press q to quit.",
+    "Reads the local node or a node of the devnet if there is one, and then also shows its disk and the warnings of `touchmark node doctor`. Otherwise it reads the saved network, where the key of a validator's operator shows who is voting. The figures are one node's view, and are not verified. Press q to quit.",
   examples: ["chain top", "chain top --node http://127.0.0.1:7702 --once"],
   flags: [
     ["--once", "Print one picture and exit. This is implied by --json, and without a terminal"],
@@ -138,9 +143,7 @@ export const addTopCommand = command("chain top", {
 }).onSession(async (session, { once, interval }: TopFlags) => {
   const { io } = session;
   const intervalMs = Number(parseDuration("--interval", interval, INTERVAL_MIN, HOUR) / MILLISECOND);
-  const source = sourceOf(session);
+  const source = await sourceOf(session);
   if (once || session.isJson || io.openScreen === undefined) return await printOnce(session, source);
-  // A channel's node needs a sign-in, whose passphrase prompt cannot share the screen.
-  if (session.channel !== undefined && source.home === undefined) await source.read(io.interrupted);
   await new Watch(io, source).run(io.openScreen, intervalMs);
 });

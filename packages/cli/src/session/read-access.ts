@@ -52,6 +52,16 @@ export class ReadAccess {
     this.showsPrivateData = true;
   }
 
+  /** Asks now for the passphrase that a later sign-in would need. Without a usable key, reads stay anonymous. */
+  async unlockKey(): Promise<void> {
+    if (this.hasApiKey) return;
+    try {
+      await this.options.keys.read(this.keyName());
+    } catch (error) {
+      if (!this.mayReadAnonymously(error)) throw error;
+    }
+  }
+
   get hasApiKey(): boolean {
     return this.apiKey() !== undefined;
   }

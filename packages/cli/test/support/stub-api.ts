@@ -188,6 +188,13 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       const record = { participant: ACCOUNT, status: "ACTIVE", since: "1" };
       return { epoch: 0, items: [{ key: ZERO, isInSet: true, record }] };
     }
+    case "overview":
+      return {
+        ...{ status: route(options, "/v1/status", body), time: HORIZON, mempool: 0 },
+        ledger: { active: LEDGER_VERSION, supported: LEDGER_VERSION },
+        activity: { step: "5s", items: [] },
+        validators: [{ key: ZERO, status: "ACTIVE", isInSet: true, hasRecoveryKey: false }],
+      };
     case "peers":
       return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "HANDSHAKE", until: HORIZON }] };
     case "clocks":

@@ -37,6 +37,7 @@ import { earlierVersion, upgradeObstacle } from "../execution/supported-version.
 import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../membership/liveness.ts";
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
+import { VOTING_REQUEST, VotingReports } from "../membership/voting-reports.ts";
 import { listenAddress } from "../p2p/addresses.ts";
 import { TOPICS } from "../p2p/gossip.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
@@ -205,6 +206,7 @@ export class TouchmarkNode {
   private readonly finalHeights: FinalHeights;
   private readonly listener: LoopListener;
   private readonly liveness: LivenessMonitor;
+  readonly voting: VotingReports;
   private readonly sync: StateSync;
   private readonly snapshots: SnapshotPolicy;
   /** Set if no peer served the snapshot. The next start then looks for a newer one instead of resuming. */
@@ -361,6 +363,25 @@ export class TouchmarkNode {
     });
     lifecycle.add(this.membership);
     this.liveness = this.createLivenessMonitor();
+    this.voting = this.createVotingReports();
+  }
+
+  private createVotingReports(): VotingReports {
+    const { liveness, transport } = this;
+    const { loop } = this.protocol;
+    const counted = () => {
+      const { validators } = liveness.report;
+      const receivesVotes = loop.isRunning && validators.some((it) => equalBytes(it.key, this.key));
+      if (!receivesVotes) return undefined;
+      return validators.map(({ key, absence }) => ({ key, isVoting: absence === undefined }));
+    };
+
+    return new VotingReports({
+      counted,
+      validators: () => loop.committees.current.keys,
+      peers: () => transport.connections.map((it) => it.key),
+      request: (...request) => transport.request(...request),
+    });
   }
 
   private createLivenessMonitor(): LivenessMonitor {
@@ -400,6 +421,7 @@ export class TouchmarkNode {
     await this.finalHeights.restore(this.executor);
     this.lifecycle.add(this.liveness).start();
     await this.startNetwork();
+    this.lifecycle.add(this.voting).start();
     this.services = await startServices(this);
     const { executor, log, protocol } = this;
     pauseForTree({ executor, log, loop: protocol.loop, restart: (reason) => this.restart(reason) });
@@ -419,7 +441,8 @@ export class TouchmarkNode {
       }
       this.services?.statusChanged();
     });
-    await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
+    const withApi = withApiRequests(handlers, transport, () => this.services);
+    await transport.start(membership.handlers(this.voting.handlers(withApi)));
     membership.announce();
     if (!membership.isMember) await follower.startGossip(this.finalHeights.latest);
   }
@@ -582,7 +605,7 @@ export class TouchmarkNode {
       ...chain,
       verifier: nativeVerifier,
       signer: this.holder.signer,
-      requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
+      requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS, VOTING_REQUEST],
       keyChanges: () => this.membership.keyChanges,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),

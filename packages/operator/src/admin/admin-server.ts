@@ -9,7 +9,7 @@ import { Session } from "node:inspector/promises";
 import { createServer, isIP, type Socket } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
-import { overviewResponse } from "@touchmark/api";
+import { clocksResponse, overviewResponse, peersResponse } from "@touchmark/api";
 import { formatEncryptionKeys, readLine, sendAdminRequest } from "@touchmark/client/native";
 import {
   assertNever,
@@ -38,6 +38,7 @@ import { onWorkerFailure, startWorker, stopWorker, WorkerRpc } from "@touchmark/
 import { hasReserve, thresholdsOf } from "@touchmark/node/storage/disk-space";
 import { LOG_LEVELS, type Log } from "@touchmark/node/telemetry/log";
 import type { ApiThread } from "@touchmark/services/api/api-thread";
+import { clocksOf, nodeViewOf, peersOf } from "@touchmark/services/api/node-view";
 import {
   FILE_ADMIN_REQUESTS,
   type FileAdminRequest,
@@ -261,6 +262,10 @@ export async function startAdminServer(
         return await reloader.reload();
       case "overview":
         return toJson(overviewResponse, await api.overview());
+      case "peers":
+        return toJson(peersResponse, peersOf(nodeViewOf(node)));
+      case "clocks":
+        return toJson(clocksResponse, clocksOf(nodeViewOf(node)));
       case "report":
         return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
       case "apiKeyIssue":
@@ -350,6 +355,8 @@ export const adminRequest = variant({
   allowReplacement: [32, { key: binary(32), replaces: binary(32) }],
   overview: [40, {}],
   report: [41, {}],
+  peers: [60, {}],
+  clocks: [61, {}],
   ...API_KEY_REQUESTS,
   ...FILE_ADMIN_REQUESTS,
 });
@@ -360,6 +367,7 @@ export type AdminCommand = Exclude<
   | {
       readonly kind: "backup" | "snapshot" | "dump" | "status" | "reindex" | "overview" | "report" | "reload";
     }
+  | { readonly kind: "peers" | "clocks" }
   | MemberRequest
   | ApiKeyRequest
   | FileAdminRequest

@@ -45,7 +45,7 @@ function stepsOf({ home, kind, key, channel }: RestoredHome, flags: string): rea
       `touchmark node validator replace ${quoted(homePaths(home).validatorKey)} --as OPERATOR --node URL`,
     ],
     start,
-    ["Wait about five minutes, until the new key is ACTIVE:", "touchmark chain validators --node URL"],
+    ["Wait about five minutes, until the new key is a MEMBER:", "touchmark chain validators --node URL"],
   ];
 }
 

@@ -104,7 +104,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
   },
   servePeer: async (from, name, body) => servePeer((await started).server.service, from, name, body),
   tradeGaps: async () => tradeGapsOf((await started).server.service),
-  overview: async () => overviewOf((await started).server.service, true),
+  overview: async () => overviewOf((await started).server.service, "health"),
   async reindex() {
     await started;
     await index?.rebuild();

@@ -1,7 +1,7 @@
 /** N-661: the consensus thread publishes its status, so that no request makes it do any work. */
-import type { Overview, ValidatorHealth, ValidatorVersion } from "@touchmark/api";
+import type { ClocksResponse, Overview, ValidatorHealth, ValidatorVersion } from "@touchmark/api";
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToKey } from "@touchmark/core";
+import { bytesToKey, Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import type { NodeStatus, TouchmarkNode } from "@touchmark/node/app/node";
 import type { ClockReport, LaneClock } from "@touchmark/node/clock/clock-monitor";
 import type { ObservedViewChange } from "@touchmark/node/consensus/loop";
@@ -15,6 +15,7 @@ interface ValidatorClocks extends ClockReport {
 /** N-535: the part of the overview that only the consensus thread knows. */
 interface NetworkView extends Pick<Overview, "time" | "consensus" | "mempool"> {
   readonly members: readonly { readonly key: Uint8Array; readonly health: ValidatorHealth }[];
+  readonly voting: TouchmarkNode["voting"]["validators"];
   readonly viewChanges: readonly ObservedViewChange[];
 }
 
@@ -73,10 +74,29 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
     }),
     network: {
       members: membership.currentMembers.map((key) => ({ key, health: healthOf(key) })),
+      voting: node.voting.validators,
       time,
       consensus: loop.leadership,
       viewChanges: loop.viewChanges,
       mempool: mempool.core.size + follower.outbox.size,
     },
   };
+}
+
+function nanosOf(ms: number): Nanos {
+  return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
+}
+
+/** The response of `/v1/peers`, which the admin socket serves too. */
+export function peersOf({ peers: { peers, bans } }: NodeView) {
+  return {
+    items: peers.map((peer) => ({ ...peer, since: nanosOf(peer.since) })),
+    bans: bans.map((ban) => ({ target: ban.target, reason: ban.reason, until: nanosOf(ban.until) })),
+  };
+}
+
+/** The response of `/v1/clocks`, which the admin socket serves too. */
+export function clocksOf({ clocks: { uncertainty, lanes } }: NodeView): ClocksResponse {
+  const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
+  return { uncertainty: duration, time: nanosOf(Date.now()), items: lanes };
 }

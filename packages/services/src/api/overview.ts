@@ -16,6 +16,8 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
+import type { NodeView } from "./node-view.ts";
 import type { Service } from "./service.ts";
 import { entryPage } from "./state-queries.ts";
 
@@ -57,28 +59,53 @@ export function namedValidatorOf(state: StateView, key: Uint8Array): NamedValida
   return { key, name: holder?.kind === "validator" ? state.get(participants, holder.id)?.name : undefined };
 }
 
+/** How much a caller learns about the validators. Each level includes those before it. */
+type OverviewAccess = "membership" | "voting" | "health";
+
 /**
  * N-535, N-536: the validators' health and the view changes would show an attacker which validators to target, so
- * only the operator gets them.
+ * only this node's operator gets them. A current validator's operator can count the votes on its own node anyway.
  */
-export async function overviewOf(service: Service, isOperator: boolean): Promise<Overview> {
+export function overviewAccessOf(viewer: Viewer, state: StateView): OverviewAccess {
+  if (viewer.seesEverything) return "health";
+  if (viewer.isSuspended()) return "membership";
+
+  const { current } = must(state.get(validatorSet, SINGLETON_KEY), "the validator set");
+  const operatesValidator = current.some((key) => {
+    const record = state.get(validators, key);
+    return viewer.is(record?.participant) && record?.suspendedAt === undefined;
+  });
+  return operatesValidator ? "voting" : "membership";
+}
+
+function votingOf({ voting }: NodeView["network"], key: Uint8Array): OverviewValidator["voting"] {
+  const reported = voting.find((it) => equalBytes(it.key, key));
+  if (reported === undefined) return "UNKNOWN";
+  return reported.isVoting ? "VOTING" : "NOT_VOTING";
+}
+
+export async function overviewOf(service: Service, access: OverviewAccess): Promise<Overview> {
   const { link, chain, finality } = service;
   const { status, network: networkView } = await link.view();
-  const { members, viewChanges, ...network } = networkView;
+  const { members, viewChanges, voting: _, ...network } = networkView;
+  const isOperator = access === "health";
 
   const { view } = chain;
   const set = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
   const items = set.members.flatMap((key): OverviewValidator[] => {
     const record = view.get(validators, key);
     if (record === undefined) return [];
+
+    const isInSet = set.current.some((it) => equalBytes(it, key));
     return [
       {
         ...namedValidatorOf(view, key),
         status: record.status,
-        isInSet: set.current.some((it) => equalBytes(it, key)),
+        isInSet,
         hasRecoveryKey: record.recovery !== undefined,
         nextSecret: record.nextSecret,
         health: isOperator ? members.find((it) => equalBytes(it.key, key))?.health : undefined,
+        voting: isInSet && access !== "membership" ? votingOf(networkView, key) : undefined,
       },
     ];
   });

@@ -96,6 +96,8 @@ export class TestLoop implements NodeLink {
     const counts = { bytesIn: 1, bytesOut: 2, framesIn: 3, framesOut: 4, queuedBytes: 0, framesDropped: 0 };
     const health = { isConnected: true, release: "7.0.0", supported: 1, ping: undefined, absence: undefined };
     const members = this.builder.start.genesis.validators.map((key) => ({ key, health }));
+    // The second validator is frozen, and the node knows nothing about the last.
+    const voting = validators.slice(0, -1).map((key, at) => ({ key, isVoting: at !== 1 }));
     const viewChange = {
       ...{ time: Nanos.of(4n), epoch: Epoch.of(0), height: Height.of(0), view: View.of(1) },
       previousLeader: must(validators[0], "a validator"),
@@ -150,7 +152,14 @@ export class TestLoop implements NodeLink {
         supported: at === 0 ? undefined : LEDGER_VERSION + Math.min(1, at - 1),
         digest: at === 0 ? undefined : ZERO_DIGEST,
       })),
-      network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members, viewChanges: [viewChange] },
+      network: {
+        time: Nanos.of(5n),
+        consensus: undefined,
+        mempool: 2,
+        members,
+        voting,
+        viewChanges: [viewChange],
+      },
     };
   }
 

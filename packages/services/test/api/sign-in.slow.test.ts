@@ -122,6 +122,25 @@ test("N-535 N-536 only the operator sees the validators' health and the view cha
   expect(await Promise.all(callers.map(reasonFor))).toEqual([undefined, undefined, "P-5 TIMER"]);
 });
 
+test("N-1012 the operator of a current validator sees who is voting, and other members see only membership", async () => {
+  const node = await startMembersNode();
+  node.server.setApiKeys([apiKeyDigest(API_KEY)]);
+  const votingFor = async (credentials: ConstructorParameters<typeof Api>[0]["credentials"]) => {
+    const { validators } = await new Api({ url: node.url, credentials }).call(getOverview);
+    return validators.flatMap((it) => it.voting ?? []).toSorted((a, b) => a.localeCompare(b));
+  };
+
+  const all = ["NOT_VOTING", "UNKNOWN", "VOTING", "VOTING"];
+  expect(await votingFor({ signer: signerOf("Ben") })).toEqual(all);
+  expect(await votingFor({ apiKey: API_KEY })).toEqual(all);
+  expect(await votingFor({ signer: signerOf("Iss") })).toEqual([]);
+  expect(await votingFor(undefined)).toEqual([]);
+
+  const { participant } = await new Api({ url: node.url }).signIn(signerOf("Ben"));
+  await execute(node, "Reg", { kind: "participant.suspend", participant });
+  expect(await votingFor({ signer: signerOf("Ben") })).toEqual([]);
+});
+
 test("N-166 an altered token, a challenge and other text are not accepted as tokens", async () => {
   const node = await startMembersNode();
   const token = await tokenOf(node, "Ada");

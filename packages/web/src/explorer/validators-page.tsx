@@ -4,10 +4,13 @@ import {
   getOverview,
   listClocks,
   listValidators,
+  membershipOf,
+  type OverviewValidator,
   type ValidatorsResponse,
   type ViewChange,
   validatorName,
   viewChangeCause,
+  votingSummary,
 } from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { isAccessError } from "@touchmark/client/text";
@@ -40,7 +43,7 @@ const BEHIND_WARNING_BLOCKS = 10;
 type Row = ValidatorsResponse["items"][number] & {
   readonly isThisNode: boolean;
   readonly isLeader: boolean;
-  readonly isMeasured: boolean;
+  readonly voting: OverviewValidator["voting"];
   /** The newest ledger version that the validator says it supports. */
   readonly supported: number | undefined;
   /** Undefined unless the validator answered recently. */
@@ -49,12 +52,14 @@ type Row = ValidatorsResponse["items"][number] & {
 
 async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
-  const [{ status, consensus, viewChanges }, versions, { items }, clocks] = await Promise.all([
+  const [overview, versions, { items }, clocks] = await Promise.all([
     api.call(getOverview),
     api.call(getLedgerVersions),
     api.call(listValidators),
     api.call(listClocks).catch(withheld),
   ]);
+  const { status, consensus, viewChanges } = overview;
+
   const rows = items.map((item): Row => {
     const isThisNode = equalBytes(item.key, status.key);
     const clock = clocks?.items.find(
@@ -66,31 +71,45 @@ async function readValidators(api: Api) {
       supported,
       isThisNode,
       isLeader: consensus !== undefined && equalBytes(item.key, consensus.leader),
-      isMeasured: clocks !== undefined && item.isInSet && !isThisNode,
+      voting: overview.validators.find((it) => equalBytes(it.key, item.key))?.voting,
       clock,
     };
   });
-  return { status, view: consensus?.view, viewChanges, versions, rows, clocks };
+
+  const summary = votingSummary(overview);
+  return { status, view: consensus?.view, summary, viewChanges, versions, rows, clocks };
 }
 
-function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
-  if (record.status !== "ACTIVE") {
-    return [record.status === "SUSPENDED" ? "danger" : "info", humanize(record.status)];
-  }
-  if (!isMeasured) return ["success", "Active"];
-  if (clock === undefined) return ["danger", "Not answering"];
-  if ((clock.blocksBehind ?? 0) >= BEHIND_WARNING_BLOCKS) return ["warning", "Behind"];
+function membershipBadge({ record: { status } }: Row): readonly [Tone, string] {
+  const label = humanize(membershipOf(status));
+  if (status === "SUSPENDED") return ["danger", label];
+  return [status === "ACTIVE" ? "neutral" : "info", label];
+}
+
+function warningOf({ clock }: Row): string | undefined {
+  if (clock === undefined) return undefined;
+  if ((clock.blocksBehind ?? 0) >= BEHIND_WARNING_BLOCKS) return "Behind";
+
   // A slow round trip alone can explain an offset of up to half its length.
   const certainOffset = Math.abs(clock.offset) - Number(clock.roundTrip) / 2;
-  return certainOffset >= SKEW_WARNING_NANOS ? ["warning", "Clock differs"] : ["success", "Active"];
+  return certainOffset >= SKEW_WARNING_NANOS ? "Clock differs" : undefined;
 }
 
+const VOTING_BADGES = {
+  VOTING: <Badge tone="success">Voting</Badge>,
+  NOT_VOTING: <Badge tone="danger">Not voting</Badge>,
+  UNKNOWN: <Badge>Votes unknown</Badge>,
+};
+
 function NameCell(row: Row) {
-  const [tone, health] = healthOf(row);
+  const [tone, membership] = membershipBadge(row);
+  const warning = warningOf(row);
   return (
     <div class="row">
       <RecordLink id={idToText("acct", row.record.participant)} />
-      <Badge tone={tone}>{health}</Badge>
+      <Badge tone={tone}>{membership}</Badge>
+      {row.voting && VOTING_BADGES[row.voting]}
+      {warning && <Badge tone="warning">{warning}</Badge>}
       {row.isLeader && <Badge tone="info">Leader</Badge>}
       {row.isThisNode && <Badge>This node</Badge>}
     </div>
@@ -119,6 +138,7 @@ const CLOCK_COLUMNS: readonly Column<Row>[] = [
 ];
 
 const DEFINITIONS = [
+  ["Voting", "The validator responds, has a usable clock and voted for the latest block within 5 seconds."],
   [
     "Clock offset",
     "How far the validator's clock is ahead of (+) or behind (−) this node's. It is accurate to half the round trip.",
@@ -159,9 +179,26 @@ function ViewChanges({ items }: { readonly items: readonly ViewChange[] }) {
   );
 }
 
+const SUMMARY_TONES = {
+  healthy: "success",
+  unknown: "info",
+  degraded: "warning",
+  stopped: "danger",
+} as const;
+
+function VotingNotice({ summary }: { readonly summary: ReturnType<typeof votingSummary> }) {
+  if (summary !== undefined) return <Notice tone={SUMMARY_TONES[summary.level]}>{summary.text}</Notice>;
+  return (
+    <Notice title="This page shows membership, not health">
+      A member may be offline. The operator of a current validator sees who is voting after signing in.
+    </Notice>
+  );
+}
+
 function Validators({
   status,
   view,
+  summary,
   viewChanges,
   versions,
   rows,
@@ -171,6 +208,7 @@ function Validators({
   return (
     <>
       <ActivationNotice versions={versions} />
+      <VotingNotice summary={summary} />
       <div class="columns columns-narrow">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />

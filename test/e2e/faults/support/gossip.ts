@@ -3,6 +3,7 @@ import { isValidatorKey } from "@touchmark/consensus";
 import { bytesToHex, must } from "@touchmark/core";
 import type { PeerAddress } from "@touchmark/node";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { TestUser } from "../../../../packages/cli/test/support/test-io.ts";
 import { ATTACKER_KEY, startAttacker } from "../../../../packages/node/test/gossip/attacker.ts";
 import { TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
@@ -12,6 +13,7 @@ const REJECTED = /gossip_messages_total.*result="reject"/;
 /** The default of `p2p.gossip-peers`. */
 const GOSSIP_PEERS = 4;
 const VALIDATORS = 2;
+const PATIENTLY = { timeout: 120_000, interval: 1_000 };
 /** The first two followers connect to the validators. */
 const [FIRST_BRIDGE, SECOND_BRIDGE] = [VALIDATORS, VALIDATORS + 1];
 const BRIDGES = [FIRST_BRIDGE, SECOND_BRIDGE];
@@ -117,6 +119,41 @@ async function banAttacker(net: Followers): Promise<void> {
   }
 }
 
+async function showFrozenValidator({ network, inner }: Followers): Promise<void> {
+  const user = await new TestUser().start();
+  onTestFinished(() => user.stop());
+  const output = async (...argv: readonly string[]) => (await user.run("chain", ...argv)).out;
+
+  const farthest = must(inner.at(-1), "a follower");
+  const expectVoting = async (expected: "yes" | "no") => {
+    const rows = new RegExp(`Registrar 0 .* MEMBER +yes .*\\nRegistrar 1 .* MEMBER +${expected} `);
+    for (const node of [0, FIRST_BRIDGE, farthest]) {
+      const sorted = async () => {
+        const lines = (await output("validators", "--node", network.urlOf(node))).split("\n");
+        return lines.toSorted((a, b) => a.localeCompare(b)).join("\n");
+      };
+      await expect.poll(sorted, PATIENTLY).toMatch(rows);
+    }
+  };
+
+  network.signal(1, "SIGSTOP");
+  try {
+    await expectVoting("no");
+    const top = await output("top", "--node", network.urlOf(farthest));
+    expect(top).toMatch(/ member +no .* Registrar 1$/m);
+    expect(top).toContain("1 of 2 validators vote. The chain needs 2, so it has lost its quorum.");
+
+    // The admin socket needs no API key, and no URL.
+    expect(await output("clocks", "--home", network.homeOf(0))).toContain("Registrar 1");
+    expect(await output("peers", "--home", network.homeOf(0))).toContain(network.keyOf(FIRST_BRIDGE));
+  } finally {
+    network.signal(1, "SIGCONT");
+  }
+
+  await network.pay(0);
+  await expectVoting("yes");
+}
+
 async function surviveIsolation(net: Followers): Promise<void> {
   const { network, inner } = net;
   const [last, others] = [must(inner.at(-1), "a follower"), inner.slice(0, -1)];
@@ -167,6 +204,8 @@ export function testGossip({ innerFollowers }: { readonly innerFollowers: number
     followByGossip(net));
   test("a follower bans a peer that gossips invalid messages, and forwards none of them", () =>
     banAttacker(net));
+  test("N-1012 a frozen validator is shown as not voting, also on a follower without a validator link", () =>
+    showFrozenValidator(net));
   test("a payment that a cut-off follower acknowledged becomes final, even if that follower is killed", () =>
     surviveIsolation(net));
   test("followers without a validator link follow a validator set change, live and after a restart", () =>

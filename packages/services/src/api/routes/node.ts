@@ -11,19 +11,18 @@ import {
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
-import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { bytesToHex, Epoch, equalBytes, must } from "@touchmark/core";
 import { supportedVersion } from "@touchmark/node/runtime/release";
 import { readyNeeded, SINGLETON_KEY, scheduledDigest, validatorSet, validators } from "@touchmark/state";
-import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
+import { clocksOf, peersOf } from "../node-view.ts";
+import { namedValidatorOf, overviewAccessOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
-
-function nanosOf(ms: number): Nanos {
-  return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
-}
 
 export const NODE_ROUTES: readonly Route[] = [
   route(getStatus, async (service) => statusOf(service, (await service.link.view()).status)),
-  route(getOverview, (service, { viewer }) => overviewOf(service, viewer.seesEverything)),
+  route(getOverview, (service, { viewer }) =>
+    overviewOf(service, overviewAccessOf(viewer, service.chain.view)),
+  ),
   route(getLedgerVersions, async ({ link, chain }) => {
     const { versions } = await link.view();
     const { active, modules, scheduled } = chain.versions;
@@ -61,17 +60,6 @@ export const NODE_ROUTES: readonly Route[] = [
     if (items === undefined) throw new Problem("SET_CHANGES_PRUNED", `${from}`);
     return { items };
   }),
-  route(listPeers, async ({ link }) => {
-    const { peers, bans } = (await link.view()).peers;
-    const items = peers.map((peer) => ({ ...peer, since: nanosOf(peer.since) }));
-    return {
-      items,
-      bans: bans.map((ban) => ({ target: ban.target, reason: ban.reason, until: nanosOf(ban.until) })),
-    };
-  }),
-  route(listClocks, async ({ link }) => {
-    const { uncertainty, lanes } = (await link.view()).clocks;
-    const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
-    return { uncertainty: duration, time: nanosOf(Date.now()), items: lanes };
-  }),
+  route(listPeers, async ({ link }) => peersOf(await link.view())),
+  route(listClocks, async ({ link }) => clocksOf(await link.view())),
 ];

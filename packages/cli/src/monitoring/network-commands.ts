@@ -1,0 +1,196 @@
+/** The commands that show a node's view of the validators, its peers and their clocks. */
+import {
+  clocksResponse,
+  getOverview,
+  listClocks,
+  listPeers,
+  listValidators,
+  membershipOf,
+  type Overview,
+  peersResponse,
+  validatorNames,
+  validatorsResponse,
+  votingSummary,
+  votingText,
+} from "@touchmark/api";
+import { ApiError } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Schema, toJson } from "@touchmark/core";
+import { command, commands } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
+import { CliError } from "../terminal/errors.ts";
+import { objectOf, type Row, rowsOf, textOf } from "../terminal/output.ts";
+import { localHomesOf, type Reading, readAdminSocket, readLocalOverview } from "./local-node.ts";
+import { clockOffsetText, duration } from "./units.ts";
+
+/** Leaves time to pass over several frozen nodes of a devnet. */
+const LOCAL_TIMEOUT_MS = 8_000;
+const ACCESS_DETAILS =
+  "On a node's host or with a devnet, it reads the node's admin socket. Elsewhere it needs --api-key-file.";
+const MEMBERSHIP_ONLY =
+  "Membership does not show whether a validator runs. To see who is voting, pass --as with the key of a validator's operator, or --api-key-file.";
+
+type LocalRead<T> = (reading: Reading, signal: AbortSignal) => T | Promise<T>;
+
+/** Undefined if no node on this host responds. The command then asks the API. */
+async function tryLocalNode<T>(session: Session, read: LocalRead<T>): Promise<T | undefined> {
+  const homes = localHomesOf(session);
+  if (homes.length === 0) return undefined;
+
+  const timeout = AbortSignal.timeout(Math.min(LOCAL_TIMEOUT_MS, session.timeoutMs));
+  const signal = AbortSignal.any([session.io.interrupted, timeout]);
+  try {
+    return await read(await readLocalOverview(homes, signal), signal);
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    if (!session.isJson) session.io.err(`${error.message} Asking the API instead.\n`);
+    return undefined;
+  }
+}
+
+async function readFromApi({ api }: Session): Promise<Reading> {
+  return { source: api.url, overview: await api.call(getOverview) };
+}
+
+/** A list that only the node's operator may read, with the same node's overview. */
+async function readOperatorList<T>(
+  session: Session,
+  kind: "peers" | "clocks",
+  schema: Schema<T>,
+  callApi: () => Promise<T>,
+): Promise<Reading & { readonly list: T }> {
+  const local = await tryLocalNode(session, async (reading, signal) => ({
+    ...reading,
+    list: await readAdminSocket(reading.source, kind, schema, signal),
+  }));
+  return local ?? { list: await callApi(), ...(await readFromApi(session)) };
+}
+
+function validatorWithKey(overview: Overview | undefined, key: Row[string]) {
+  return overview?.validators.find((it) => bytesToHex(it.key) === key);
+}
+
+/** The other validators of the current set that are not in the list. */
+function missingFrom(items: readonly { readonly key: Uint8Array }[], { validators, status }: Overview) {
+  const present = [status, ...items];
+  return validators.filter(({ key, isInSet }) => isInSet && !present.some((it) => equalBytes(it.key, key)));
+}
+
+function noteSource({ out }: Session, { source, overview }: Reading): void {
+  const name = validatorWithKey(overview, bytesToHex(overview.status.key))?.name;
+  out.note(`As seen by ${name === undefined ? source : `${name} (${source})`}.`);
+}
+
+/** Undefined if the node's consensus thread does not respond. The ledger still has the membership. */
+async function readVoting(session: Session): Promise<Reading | undefined> {
+  try {
+    return (await tryLocalNode(session, (it) => it)) ?? (await readFromApi(session));
+  } catch (error) {
+    if (error instanceof ApiError && error.code === "NODE_UNRESPONSIVE") return undefined;
+    throw error;
+  }
+}
+
+const validatorsCommand = command("chain validators", {
+  summary: "List the validators, and show a validator's operator which of them are voting",
+  details:
+    "Anyone sees the membership, which says nothing about health. The column `voting` needs the key of a current validator's operator, an API key, or a node on this host.",
+  examples: ["chain validators", "chain validators --as operator-0"],
+  csv: true,
+}).onSession(async (session) => {
+  const { out, isCsv } = session;
+  const members = rowsOf(toJson(validatorsResponse, await session.api.call(listValidators)));
+  const reading = await readVoting(session);
+
+  const rows = members.map(({ record, ...member }): Row => {
+    const fields = objectOf(record);
+    const voting = validatorWithKey(reading?.overview, member["key"])?.voting;
+    return {
+      ...member,
+      ...fields,
+      membership: membershipOf(textOf(fields["status"])),
+      voting: session.isJson ? voting : voting && votingText(voting),
+      hasRecoveryKey: Boolean(fields["recovery"]),
+    };
+  });
+
+  const hasVoting = rows.some((it) => it["voting"] !== undefined);
+  const voting = hasVoting || isCsv ? ["voting"] : [];
+  const rotation = rows.some((it) => it["nextSecret"]) ? ["nextSecret"] : [];
+  const columns = ["name", "key", "membership", ...voting, "isInSet", "hasRecoveryKey", "participant"];
+  out.list([...columns, ...rotation], rows, "No validators.", { csvColumns: ["status"] });
+
+  const summary = hasVoting && reading ? votingSummary(reading.overview) : undefined;
+  out.note(summary?.text ?? MEMBERSHIP_ONLY);
+  if (hasVoting && reading) noteSource(session, reading);
+  out.unproven();
+});
+
+const PEER_COLUMNS = [
+  "key",
+  "role",
+  "address",
+  "direction",
+  "wireVersion",
+  "bytesIn",
+  "bytesOut",
+  "queuedBytes",
+  "score",
+  "name",
+];
+
+const peersCommand = command("chain peers", {
+  summary: "List the node's peers with their roles and scores, and its bans",
+  details: ACCESS_DETAILS,
+  examples: ["chain peers", "chain peers --api-key-file node.key"],
+  csv: ["peers", "bans"],
+}).onSession(async (session) => {
+  const { out, isCsv } = session;
+  const reading = await readOperatorList(session, "peers", peersResponse, () => session.api.call(listPeers));
+  const { items = [], bans = [] } = objectOf(toJson(peersResponse, reading.list));
+
+  const rows = rowsOf({ items }).map((peer) => {
+    const validator = validatorWithKey(reading.overview, peer["key"]);
+    return { ...peer, role: validator === undefined ? "follower" : "validator", name: validator?.name };
+  });
+  out.list(PEER_COLUMNS, rows, "No peers connected.", { table: "peers" });
+
+  const banned = rowsOf({ items: bans });
+  if (banned.length > 0 || isCsv) {
+    out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
+  }
+
+  const missing = missingFrom(reading.list.items, reading.overview);
+  if (missing.length > 0) out.note(`Validators that are not connected: ${validatorNames(missing)}.`);
+  noteSource(session, reading);
+});
+
+const clocksCommand = command("chain clocks", {
+  summary: "Show how far each validator's clock is ahead of (+) or behind (-) the node's",
+  details: `${ACCESS_DETAILS} With --json or --csv, offsets are in nanoseconds.`,
+  examples: ["chain clocks", "chain clocks --api-key-file node.key"],
+  csv: true,
+}).onSession(async (session) => {
+  const { out, isJson, isCsv } = session;
+  const reading = await readOperatorList(session, "clocks", clocksResponse, () =>
+    session.api.call(listClocks),
+  );
+  const { list, overview } = reading;
+
+  const rows = rowsOf(toJson(clocksResponse, list)).map((clock, index): Row => {
+    const row = { ...clock, name: validatorWithKey(overview, clock["key"])?.name };
+    const measured = list.items[index];
+    if (isJson || isCsv || measured === undefined) return row;
+
+    const age = duration(overview.time - measured.measuredAt);
+    return { ...row, offset: clockOffsetText(measured.offset), measuredAt: `${age} ago` };
+  });
+  const columns = ["key", "offset", "measuredAt", "name"];
+  out.list(columns, rows, "No clock measurements yet.", { times: ["measuredAt"] });
+
+  const missing = missingFrom(list.items, overview);
+  if (missing.length > 0) out.note(`Validators without a measurement: ${validatorNames(missing)}.`);
+  noteSource(session, reading);
+  if (overview.status.clockFault !== undefined) out.note(overview.status.clockFault);
+});
+
+export const addNetworkCommands = commands(validatorsCommand, peersCommand, clocksCommand);
