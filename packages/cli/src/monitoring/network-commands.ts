@@ -13,8 +13,8 @@ import {
   votingSummary,
   votingText,
 } from "@touchmark/api";
-import { ApiError } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Schema, toJson } from "@touchmark/core";
+import { type Api, ApiError } from "@touchmark/client";
+import { bytesToHex, equalBytes, must, type Schema, toJson } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError } from "../terminal/errors.ts";
@@ -28,6 +28,7 @@ const ACCESS_DETAILS =
   "On a node's host or with a devnet, it reads the node's admin socket. Elsewhere it needs --api-key-file.";
 const MEMBERSHIP_ONLY =
   "Membership does not show whether a validator runs. To see who is voting, pass --as with the key of a validator's operator, or --api-key-file.";
+const VOTING_UNAVAILABLE = "The node did not report who is voting. Ask another with --node.";
 
 type LocalRead<T> = (reading: Reading, signal: AbortSignal) => T | Promise<T>;
 
@@ -47,8 +48,9 @@ async function tryLocalNode<T>(session: Session, read: LocalRead<T>): Promise<T 
   }
 }
 
-async function readFromApi({ api }: Session): Promise<Reading> {
-  return { source: api.url, overview: await api.call(getOverview) };
+async function readOverview(api: Api): Promise<Reading> {
+  const overview = await api.call(getOverview);
+  return { source: api.url, overview };
 }
 
 /** A list that only the node's operator may read, with the same node's overview. */
@@ -56,13 +58,18 @@ async function readOperatorList<T>(
   session: Session,
   kind: "peers" | "clocks",
   schema: Schema<T>,
-  callApi: () => Promise<T>,
+  callApi: (api: Api) => Promise<T>,
 ): Promise<Reading & { readonly list: T }> {
   const local = await tryLocalNode(session, async (reading, signal) => ({
     ...reading,
     list: await readAdminSocket(reading.source, kind, schema, signal),
   }));
-  return local ?? { list: await callApi(), ...(await readFromApi(session)) };
+  if (local !== undefined) return local;
+
+  // Peers and clocks differ from node to node, and an API key belongs to the first.
+  const api = must(session.apis[0], "the first node");
+  const list = await callApi(api);
+  return { ...(await readOverview(api)), list };
 }
 
 function validatorWithKey(overview: Overview | undefined, key: Row[string]) {
@@ -75,15 +82,15 @@ function missingFrom(items: readonly { readonly key: Uint8Array }[], { validator
   return validators.filter(({ key, isInSet }) => isInSet && !present.some((it) => equalBytes(it.key, key)));
 }
 
-function noteSource({ out }: Session, { source, overview }: Reading): void {
+function sourceText({ source, overview }: Reading): string {
   const name = validatorWithKey(overview, bytesToHex(overview.status.key))?.name;
-  out.note(`As seen by ${name === undefined ? source : `${name} (${source})`}.`);
+  return name === undefined ? `As seen by ${source}.` : `As seen by ${name} (${source}).`;
 }
 
 /** Undefined if the node's consensus thread does not respond. The ledger still has the membership. */
 async function readVoting(session: Session): Promise<Reading | undefined> {
   try {
-    return (await tryLocalNode(session, (it) => it)) ?? (await readFromApi(session));
+    return (await tryLocalNode(session, (it) => it)) ?? (await readOverview(session.api));
   } catch (error) {
     if (error instanceof ApiError && error.code === "NODE_UNRESPONSIVE") return undefined;
     throw error;
@@ -113,15 +120,15 @@ const validatorsCommand = command("chain validators", {
     };
   });
 
-  const hasVoting = rows.some((it) => it["voting"] !== undefined);
-  const voting = hasVoting || isCsv ? ["voting"] : [];
+  const summary = reading && votingSummary(reading.overview);
+  const voting = summary !== undefined || isCsv ? ["voting"] : [];
   const rotation = rows.some((it) => it["nextSecret"]) ? ["nextSecret"] : [];
   const columns = ["name", "key", "membership", ...voting, "isInSet", "hasRecoveryKey", "participant"];
   out.list([...columns, ...rotation], rows, "No validators.", { csvColumns: ["status"] });
 
-  const summary = hasVoting && reading ? votingSummary(reading.overview) : undefined;
-  out.note(summary?.text ?? MEMBERSHIP_ONLY);
-  if (hasVoting && reading) noteSource(session, reading);
+  if (reading === undefined) out.note(VOTING_UNAVAILABLE);
+  else if (summary === undefined) out.note(MEMBERSHIP_ONLY);
+  else out.note(summary.text, sourceText(reading));
   out.unproven();
 });
 
@@ -145,7 +152,7 @@ const peersCommand = command("chain peers", {
   csv: ["peers", "bans"],
 }).onSession(async (session) => {
   const { out, isCsv } = session;
-  const reading = await readOperatorList(session, "peers", peersResponse, () => session.api.call(listPeers));
+  const reading = await readOperatorList(session, "peers", peersResponse, (api) => api.call(listPeers));
   const { items = [], bans = [] } = objectOf(toJson(peersResponse, reading.list));
 
   const rows = rowsOf({ items }).map((peer) => {
@@ -161,7 +168,7 @@ const peersCommand = command("chain peers", {
 
   const missing = missingFrom(reading.list.items, reading.overview);
   if (missing.length > 0) out.note(`Validators that are not connected: ${validatorNames(missing)}.`);
-  noteSource(session, reading);
+  out.note(sourceText(reading));
 });
 
 const clocksCommand = command("chain clocks", {
@@ -171,9 +178,7 @@ const clocksCommand = command("chain clocks", {
   csv: true,
 }).onSession(async (session) => {
   const { out, isJson, isCsv } = session;
-  const reading = await readOperatorList(session, "clocks", clocksResponse, () =>
-    session.api.call(listClocks),
-  );
+  const reading = await readOperatorList(session, "clocks", clocksResponse, (api) => api.call(listClocks));
   const { list, overview } = reading;
 
   const rows = rowsOf(toJson(clocksResponse, list)).map((clock, index): Row => {
@@ -189,7 +194,7 @@ const clocksCommand = command("chain clocks", {
 
   const missing = missingFrom(list.items, overview);
   if (missing.length > 0) out.note(`Validators without a measurement: ${validatorNames(missing)}.`);
-  noteSource(session, reading);
+  out.note(sourceText(reading));
   if (overview.status.clockFault !== undefined) out.note(overview.status.clockFault);
 });
 

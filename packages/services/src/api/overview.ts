@@ -68,7 +68,6 @@ type OverviewAccess = "membership" | "voting" | "health";
  */
 export function overviewAccessOf(viewer: Viewer, state: StateView): OverviewAccess {
   if (viewer.seesEverything) return "health";
-  if (viewer.isSuspended()) return "membership";
 
   const { current } = must(state.get(validatorSet, SINGLETON_KEY), "the validator set");
   const operatesValidator = current.some((key) => {

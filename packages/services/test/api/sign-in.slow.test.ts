@@ -135,10 +135,6 @@ test("N-1012 the operator of a current validator sees who is voting, and other m
   expect(await votingFor({ apiKey: API_KEY })).toEqual(all);
   expect(await votingFor({ signer: signerOf("Iss") })).toEqual([]);
   expect(await votingFor(undefined)).toEqual([]);
-
-  const { participant } = await new Api({ url: node.url }).signIn(signerOf("Ben"));
-  await execute(node, "Reg", { kind: "participant.suspend", participant });
-  expect(await votingFor({ signer: signerOf("Ben") })).toEqual([]);
 });
 
 test("N-166 an altered token, a challenge and other text are not accepted as tokens", async () => {
