@@ -14,7 +14,7 @@ import {
   votingText,
 } from "@touchmark/api";
 import { type Api, ApiError } from "@touchmark/client";
-import { bytesToHex, equalBytes, must, type Schema, toJson } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Schema, toJson } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError } from "../terminal/errors.ts";
@@ -67,7 +67,7 @@ async function readOperatorList<T>(
   if (local !== undefined) return local;
 
   // Peers and clocks differ from node to node, and an API key belongs to the first.
-  const api = must(session.apis[0], "the first node");
+  const api = session.firstApi;
   const list = await callApi(api);
   return { ...(await readOverview(api)), list };
 }
