@@ -23,7 +23,8 @@ test("P-15 N-538 N-731 after a payment splits four validators, the runbook resum
   await network.api(0).submit(payment, { wait: "received" });
   const finalHeight = await runbook.diagnose();
 
-  const [summary] = await runbook.splitFindings(3);
+  const [summary, ...sides] = await runbook.splitFindings(3);
+  expect(sides.map((it) => it.message).join()).toMatch(/, and signed [1-9]/);
   expect(summary?.code).toBe("STATE_SPLIT");
   expect(summary?.message).toContain(`height ${finalHeight + 1} differ. No root is certified`);
   expect(summary?.fix?.advice).toContain("step 2 of docs/guide/split-recovery.md");

@@ -39,6 +39,12 @@ export function splitDiagnosis(ours: FinalBody, theirs: FinalBody): string {
   return `State divergence after height ${ours.height} in ${fields}: our root ${our}, theirs ${their}`;
 }
 
+/** N-538: the height that a `splitDiagnosis` names. Undefined for a halt with another cause. */
+export function divergedHeightOf(diagnosis: string): number | undefined {
+  const height = /^State divergence after height (\d+) /.exec(diagnosis)?.[1];
+  return height === undefined ? undefined : Number(height);
+}
+
 /**
  * P-3: compares every FINAL vote, certificate and local result for a height with the first one seen. Any
  * difference raises a `stateSplit` event, regardless of which side is wrong.

@@ -343,6 +343,7 @@ export class TouchmarkNode {
       transport,
       certificates: {
         contradictingFinality: () => loop.contradictingFinality,
+        lastSignedHeight: () => loop.lastSignedHeight,
         isValid: (finality) => loop.isValidFinality(finality),
       },
       admit: (peers) => this.peerManager.admit(peers),

@@ -139,6 +139,8 @@ export class ConsensusLoop {
   checkpointHeight = 0;
   /** N-538: the certificate for another result that has halted the replica, if any. */
   contradictingFinality: FinalityCertificate | undefined;
+  /** N-538: the highest height for which the WAL has this validator's FINAL, or zero. */
+  lastSignedHeight = Height.min;
   private readonly ownKey: PeerKey;
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
@@ -187,6 +189,7 @@ export class ConsensusLoop {
     this.executedHeight = recovered.stateHeight;
     const { checkpoint, records: later } = startingPoint(recovered);
     this.checkpointHeight = checkpoint?.finality.height ?? 0;
+    for (const record of later) this.trackSignedHeight(record);
     const missing = this.options.mempool.restore(later);
     // S-2: a "body" record tells the replica that the body is stored, so omit those whose body was deleted.
     const isUsable = (it: WalRecord) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid));
@@ -505,9 +508,15 @@ export class ConsensusLoop {
     this.wakeTimer = setTimeout(fire, Math.min(ms, WAIT_MAX_MS));
   }
 
+  private trackSignedHeight(record: WalRecord): void {
+    if (record.kind !== "sent" || record.message.kind !== "final") return;
+    this.lastSignedHeight = Height.of(Math.max(this.lastSignedHeight, record.message.height));
+  }
+
   private persist(record: WalRecord): void {
     const { wal, mempool } = this.options;
     const position = wal.append(record);
+    this.trackSignedHeight(record);
     if (record.kind === "sent" && record.message.kind === "prepare") {
       this.prepared.set(record.message.height, record.message.digest);
     }

@@ -37,7 +37,12 @@ import { ConfiguredPeers } from "./configured-peers.ts";
 import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
 import { CHANGES_REQUEST, MissedChanges } from "./missed-changes.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
-import { PeerResults, type PeerResultsOptions, RESULTS_REQUEST } from "./peer-results.ts";
+import {
+  LAST_SIGNED_REQUEST,
+  PeerResults,
+  type PeerResultsOptions,
+  RESULTS_REQUEST,
+} from "./peer-results.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
 import { OWN_VERSION, type PeerVersion, PeerVersions, VERSION_REQUEST } from "./peer-versions.ts";
 import { ReplacementKeys } from "./replacement-keys.ts";
@@ -53,6 +58,7 @@ export const MEMBER_REQUESTS: readonly string[] = [
   DIAL_BACK_REQUEST,
   DIRECTORY_REQUEST,
   LANE_REQUEST,
+  LAST_SIGNED_REQUEST,
   RESULTS_REQUEST,
   VERSION_REQUEST,
 ];
@@ -74,7 +80,7 @@ export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" |
   admit(peers: readonly PeerAddress[]): void;
   readonly guard: SigningGuard;
   readonly clock: Clock;
-  readonly certificates: Pick<PeerResultsOptions, "contradictingFinality" | "isValid">;
+  readonly certificates: Pick<PeerResultsOptions, "contradictingFinality" | "lastSignedHeight" | "isValid">;
   /** Called when this node's key becomes that of a joining or active validator. */
   onBecameMember(): void;
   /** Whether this node would adopt a snapshot of this height. */
@@ -274,9 +280,11 @@ export class Membership {
   }
 
   /** N-538: followers see only final results. */
-  private serveResults(from: PeerKey, body: Uint8Array): Promise<Uint8Array> {
+  private async serveResults(from: PeerKey, name: string, body: Uint8Array): Promise<Uint8Array> {
     const isMember = this.currentMembers.some((it) => equalBytes(it, from));
-    return isMember ? this.results.serve(body) : Promise.reject(new Error("the peer is not a member"));
+    if (!isMember) throw new Error("the peer is not a member");
+
+    return name === LAST_SIGNED_REQUEST ? this.results.serveLastSigned() : await this.results.serve(body);
   }
 
   setConfiguredPeers(peers: readonly ConfiguredPeer[]): void {
@@ -342,7 +350,8 @@ export class Membership {
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve(body));
-        if (name === RESULTS_REQUEST) return this.serveResults(from, body);
+        if (name === RESULTS_REQUEST || name === LAST_SIGNED_REQUEST)
+          return this.serveResults(from, name, body);
         if (name === LANE_REQUEST) {
           return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
         }

@@ -10,6 +10,7 @@ import {
   isRejection,
   list,
   optional,
+  type Schema,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -17,6 +18,7 @@ import type { ChainReader } from "../execution/chain-reader.ts";
 import { UNDO_HEIGHTS } from "../execution/undo-records.ts";
 
 export const RESULTS_REQUEST = "results";
+export const LAST_SIGNED_REQUEST = "last-signed";
 const TIMEOUT_MS = 2_000;
 
 /** One item for each executed height, from the requested one on. */
@@ -26,6 +28,12 @@ const response = list(
   UNDO_HEIGHTS,
 );
 type Results = ValueOf<typeof response>;
+
+interface LastSigned {
+  readonly key: PeerKey;
+  /** The highest height for which the validator has signed a FINAL vote. */
+  readonly height: Height;
+}
 
 export interface ComparedHeight {
   readonly height: Height;
@@ -43,6 +51,7 @@ export interface PeerResultsOptions {
   };
   /** The certificate that halted this node. The chain database does not store it. */
   contradictingFinality(): FinalityCertificate | undefined;
+  lastSignedHeight(): Height;
   isValid(finality: FinalityCertificate): Promise<boolean>;
   request(peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
 }
@@ -61,13 +70,27 @@ export class PeerResults {
     return encode(response, await this.ownResults(from));
   }
 
+  serveLastSigned(): Uint8Array {
+    return encode(Height.schema, this.options.lastSignedHeight());
+  }
+
+  /** A halted node still executes its queued blocks, so its results do not show how far it has voted. */
+  async lastSigned(validators: readonly PeerKey[]): Promise<readonly LastSigned[]> {
+    const { ownKey, lastSignedHeight } = this.options;
+    const answers = validators.map(async (key) => {
+      const height = equalBytes(key, ownKey) ? lastSignedHeight() : await this.askLastSigned(key);
+      return height === undefined ? [] : [{ key, height }];
+    });
+    return (await Promise.all(answers)).flat();
+  }
+
   /** Returns the heights from `from` on that this node or any of the validators has executed. */
   async compare(validators: readonly PeerKey[], from: Height): Promise<readonly ComparedHeight[]> {
     const { ownKey } = this.options;
     const others = validators.filter((it) => !equalBytes(it, ownKey));
     const answers = await Promise.all([
       this.ownResults(from).then((results) => ({ key: ownKey, results })),
-      ...others.map(async (key) => ({ key, results: await this.ask(key, from) })),
+      ...others.map(async (key) => ({ key, results: await this.askResults(key, from) })),
     ]);
 
     const compared: ComparedHeight[] = [];
@@ -100,12 +123,25 @@ export class PeerResults {
     return results;
   }
 
-  private async ask(peer: PeerKey, from: Height): Promise<Results> {
-    const body = encode(Height.schema, from);
-    const bytes = await this.options.request(peer, RESULTS_REQUEST, body, TIMEOUT_MS).catch(() => undefined);
+  private async askResults(peer: PeerKey, from: Height): Promise<Results> {
+    return (await this.ask(peer, RESULTS_REQUEST, encode(Height.schema, from), response)) ?? [];
+  }
 
-    const results = bytes && decode(response, bytes);
-    return results === undefined || isRejection(results) ? [] : results;
+  private askLastSigned(peer: PeerKey): Promise<Height | undefined> {
+    return this.ask(peer, LAST_SIGNED_REQUEST, new Uint8Array(), Height.schema);
+  }
+
+  /** Undefined if the peer does not respond, does not know the request, or sends a malformed response. */
+  private async ask<T>(
+    peer: PeerKey,
+    name: string,
+    body: Uint8Array,
+    schema: Schema<T>,
+  ): Promise<T | undefined> {
+    const bytes = await this.options.request(peer, name, body, TIMEOUT_MS).catch(() => undefined);
+
+    const decoded = bytes && decode(schema, bytes);
+    return isRejection(decoded) ? undefined : decoded;
   }
 
   /** A certificate decides which program every operator must run, so a peer's word is not enough. */

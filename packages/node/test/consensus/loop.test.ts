@@ -230,6 +230,25 @@ test("N-1, P-7 a crashed loop recovers from its WAL while the others keep runnin
   expect(roots.size).toBe(1);
 });
 
+test("N-538 a loop knows the highest height whose result it has signed, also after a restart", () => {
+  const validator = must(createValidators()[0], "a validator");
+  const record = checkpointOf(1);
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const { signers, ...body } = record.checkpoint.finality;
+  const signed = (height: number): WalEntry => ({
+    kind: "sent",
+    message: { kind: "final", ...body, height: Height.of(height), ...must(signers[0], "a signer") },
+  });
+  const steps: Effect[][] = [[], [7, 6].map((it) => ({ kind: "persist", record: signed(it) }))];
+  validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
+
+  validator.start([signed(5), voteOf(9)]);
+  expect(validator.loop.lastSignedHeight).toBe(5);
+
+  validator.loop.step({ kind: "arrived", refs: [] });
+  expect(validator.loop.lastSignedHeight).toBe(7);
+});
+
 test("N-384 a checkpoint stores the bodies that it retains again, and no others", () => {
   const validator = must(createValidators()[0], "a validator");
   const [ordered, pending, record] = [recordOf(1), recordOf(2), checkpointOf(3)];

@@ -38,6 +38,7 @@ async function compare(own: NodeState, peer: NodeState, isValid: boolean) {
         finality: async () => state.stored,
       },
       contradictingFinality: () => state.contradicting,
+      lastSignedHeight: () => FIRST,
       isValid: async () => isValid,
       request: (to, _name, body) =>
         equalBytes(to, must(KEYS[1], "a key"))

@@ -69,6 +69,8 @@ export const nodeReport = tuple({
     0,
     UNDO_HEIGHTS,
   ),
+  /** N-538: the highest height whose result each validator has signed. Absent on release 0.11.0. */
+  lastSigned: optional(list(tuple({ key: validatorKey, height: Height.schema }), 0, PEERS_MAX)),
   /** The time of the first block that this node has executed, and that is not final. */
   unfinalSince: optional(Nanos.schema),
 });
@@ -113,15 +115,20 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
 
 async function compareUnfinalResults(
   node: TouchmarkNode,
-): Promise<Pick<NodeReport, "unfinalHeights" | "unfinalSince">> {
+): Promise<Pick<NodeReport, "unfinalHeights" | "lastSigned" | "unfinalSince">> {
   const firstUnfinal = () => Height.of(node.status().finalHeight + 1);
   const validators = node.protocol.loop.committees.current.keys;
-  const compared = await node.membership.results.compare(validators, firstUnfinal());
+  const { results } = node.membership;
+  const [compared, lastSigned] = await Promise.all([
+    results.compare(validators, firstUnfinal()),
+    results.lastSigned(validators),
+  ]);
 
   // A running chain has finalized more heights meanwhile.
   const first = firstUnfinal();
   return {
     unfinalHeights: compared.filter((it) => it.height >= first),
+    lastSigned,
     unfinalSince: node.executor.reader.block(first)?.horizon,
   };
 }

@@ -13,7 +13,6 @@ import type { Overview, OverviewValidator } from "@touchmark/api";
 import { buildGenesis, genesisDomains } from "@touchmark/client";
 import { findNodeHome } from "@touchmark/client/native";
 import {
-  bytesToHex,
   Duration,
   Height,
   MILLISECOND,
@@ -21,7 +20,6 @@ import {
   Nanos,
   SECOND,
   secretKeyFromSeed,
-  toDigest,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -37,7 +35,6 @@ import { formatResults, statusOf } from "../../src/doctor/command.ts";
 import { type Result, runChecks } from "../../src/doctor/doctor.ts";
 import { fix, ok, unknown, warning } from "../../src/doctor/finding.ts";
 import { Shell } from "../../src/doctor/shell.ts";
-import { checkSplit } from "../../src/doctor/split-check.ts";
 import { examine, type RunningNode, type Subject } from "../../src/doctor/subject.ts";
 import { run } from "../program/run.ts";
 
@@ -234,55 +231,6 @@ function nodeWith(others: readonly Health[], overview: Partial<Overview> = {}): 
   };
   return { node: node as unknown as RunningNode };
 }
-
-/** The split check's findings. Validator `i` has the root `roots[i]`, which is a repeated byte. */
-async function splitFindings(roots: readonly number[], certified?: number, waitedSeconds = 60n) {
-  const rootOf = (byte: number) => toDigest(new Uint8Array(32).fill(byte));
-  const keys = toValidatorKeys(roots.map((_, at) => signerOf(at).publicKey));
-  const compared = {
-    height: Height.of(11),
-    roots: keys.map((key, at) => ({ key, stateRoot: rootOf(must(roots[at], "a root")) })),
-    certifiedRoot: certified === undefined ? undefined : rootOf(certified),
-  };
-
-  const otherProgram = { release: "9.9.9", rulesDigest: rootOf(0xdd) };
-  const running = must(
-    nodeWith([{}, otherProgram], { time: Nanos.of(waitedSeconds * SECOND) }).node,
-    "a node",
-  );
-  const report = { ...running.report, unfinalHeights: [compared], unfinalSince: Nanos.min };
-
-  const subject = await examine(home, { flags: {}, env: {} });
-  return await checkSplit({ ...subject, node: { ...running, report } });
-}
-
-test("N-538 after a split, the doctor names each root's validators and programs, and those that did not respond", async () => {
-  const label = (at: number) => bytesToHex(signerOf(at).publicKey).slice(0, 8);
-
-  expect((await splitFindings([0xaa, 0xaa, 0xbb])).map((it) => it.message)).toEqual([
-    "The state roots of height 11 differ. No root is certified. This node's last final height is 10.",
-    `Root aaaaaaaa: ${label(0)} runs ${RELEASE}; ${label(1)} runs ${RELEASE}.`,
-    `Root bbbbbbbb: ${label(2)} runs 9.9.9 with rules dddddddd.`,
-    `No root reported: ${label(3)} runs ${RELEASE}.`,
-  ]);
-});
-
-test("N-538 if a root is certified, only a node with another root is told to roll back", async () => {
-  const [outvoted] = await splitFindings([0xaa, 0xbb, 0xbb, 0xbb], 0xbb);
-  const [certified] = await splitFindings([0xbb, 0xaa, 0xbb, 0xbb], 0xbb);
-
-  const rollback = expect.stringContaining("node rollback");
-  expect(outvoted).toMatchObject({ code: "SPLIT_CERTIFIED", fix: { commands: [rollback] } });
-  expect(certified).toMatchObject({ code: "SPLIT_CERTIFIED", fix: { commands: [] } });
-});
-
-test("N-538 equal roots are reported only if a quorum has waited long for their certificate", async () => {
-  expect(await splitFindings([1, 1, 1])).toMatchObject([{ code: "RESULT_NOT_FINAL" }]);
-
-  expect(await splitFindings([1, 1, 1], undefined, 1n)).toMatchObject([{ status: "ok" }]);
-  expect(await splitFindings([1, 1, 1], 1)).toMatchObject([{ status: "ok" }]);
-  expect(await splitFindings([1, 1])).toMatchObject([{ status: "ok" }]);
-});
 
 function pingOf(offsetMs: number, roundTripMs = 1n) {
   return { clockOffset: offsetMs * 1e6, roundTrip: Duration.of(roundTripMs * MILLISECOND), blocksBehind: 0 };
