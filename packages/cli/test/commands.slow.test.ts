@@ -122,7 +122,7 @@ describe("operations and transactions", () => {
     expect(status).toBe("ok");
     const lookup = await user.run("chain", "tx", "get", txid);
     expect(lookup.out).toContain("fromTime");
-    expect(lookup.out).toContain("-1000000 ns");
+    expect(lookup.out).toMatch(/^Acme +2027-\S+Z +-1\.000 ms$/m);
     expect(JSON.parse((await user.run("chain", "tx", "get", txid, "--json")).out)).toMatchObject({
       txid,
       height: 1,

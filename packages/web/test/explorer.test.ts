@@ -40,6 +40,7 @@ test("consecutive private transactions share a row, until a readable one or anot
     height: Height.of(at),
     time: Nanos.of(0n),
     status: "ok",
+    code: undefined,
     participant: undefined,
     operations: [],
     ...changes,

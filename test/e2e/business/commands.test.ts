@@ -6,7 +6,7 @@ import { searchDesigns } from "@touchmark/api";
 import { Api } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { connectToDevnet, runManufacturingDemo } from "@touchmark/devnet";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
 import { operatorDevnet, PREPARATION_LOG, scratchFile } from "../../support/devnet.ts";
@@ -181,4 +181,48 @@ test("a second demo adds no duplicates, and keeps the user's changes to its desi
   });
   expect(await titles()).toEqual(before);
   expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });
+});
+
+describe("a refused payment", () => {
+  const refusal = { txid: "", height: 0, atSubmission: [""] };
+
+  beforeAll(async () => {
+    const payment = `chain op pay transfer --to ${accounts.bob} --currency EUR --amount 987654321 --as cy`;
+    const { out, err } = await devnet.attempt(`${payment} --json`);
+    const { txid, height } = JSON.parse(out);
+    const { message, advice } = JSON.parse(err);
+    const explanation = advice.split("\n").filter((it: string) => !it.includes("safe to sign"));
+    Object.assign(refusal, { txid, height, atSubmission: [message, ...explanation] });
+  });
+
+  test.for([
+    ["its sender", "--as cy", {}],
+    ["a node's operator", "", asOperator],
+  ] as const)("N-175 chain tx get tells %s who paid whom, and why it failed", async ([, flags, options]) => {
+    const out = await devnet.run(`chain tx get ${refusal.txid} ${flags}`.trim(), options);
+
+    expect(out).toMatch(/^sender +cy$/m);
+    expect(out).toMatch(/Pay 9876543\.21 EUR to bob/);
+    expect(refusal.atSubmission[0]).toMatch(/needs 9876543\.21 EUR/);
+    for (const line of refusal.atSubmission) expect(out).toContain(line);
+  });
+
+  test("chain block shows its outcome, and its operations to a node's operator", async () => {
+    const out = await devnet.run(`chain block ${refusal.height}`, asOperator);
+
+    expect(out).toMatch(new RegExp(`^${refusal.txid} .* failed +INSUFFICIENT_FUNDS +pay\\.transfer$`, "m"));
+  });
+
+  test.for(["", "--json", "--csv"])(
+    "N-175 a rival learns only the refusal's code from the output %s",
+    async (format) => {
+      const read = (command: string) => devnet.run(`${command} --as alice ${format}`.trim());
+
+      const block = await read(`chain block ${refusal.height}`);
+      const transaction = await read(`chain tx get ${refusal.txid}`);
+
+      expect(block).toContain("INSUFFICIENT_FUNDS");
+      expect(block + transaction).not.toMatch(/\bcy\b|\bbob\b|senderKey|acct1|pay\.transfer|9876543|EUR/);
+    },
+  );
 });

@@ -179,6 +179,8 @@ const transactionSummary = tuple({
   height: Height.schema,
   time: Nanos.schema,
   status: choice(TRANSACTION_STATUSES),
+  /** Why the transaction failed or expired. */
+  code: optional(failureFields.code),
   /** The participant that the transaction acted for, or that holds its key now. Absent if withheld. */
   participant: optional(idSchema("acct")),
   /** The name of each operation. Empty if withheld. */

@@ -31,10 +31,10 @@ import type { Session } from "../session/session.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger } from "../terminal/flags.ts";
-import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
+import { formatTime, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
+import { printTransactions, transactionRows } from "./block-transactions.ts";
 
 const BLOCKS_MAX = 1_000;
-const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
 
 /** CSV has every block unless --limit is given. */
 async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
@@ -56,36 +56,27 @@ async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise
   out.unproven();
 }
 
-/** Adds the transactions after the first page, which a table leaves out. */
-async function listLaterTransactions({ api, out }: Session, height: Height, first: number): Promise<void> {
-  const read = async (from = first) => {
-    const page = await api.block(height, { from });
-    return { items: page.transactions, next: page.next };
-  };
-  for await (const items of eachPage(read)) {
-    const rows = items.map((it) => ({ ...it, txid: bytesToHex(it.txid), time: out.time(it.time) }));
-    out.list(TRANSACTION_COLUMNS, rows, "");
-  }
-}
-
 const blockCommand = command("chain block [height]", {
-  summary: "Show a block, or list the latest blocks",
+  summary: "Show a block and its transactions' outcomes, or list the latest blocks",
   examples: ["chain block", "chain block 12"],
   flags: [["--limit <count>", "Number of blocks to list", "10"]],
   csv: true,
 }).onSession(async (session, text: string | undefined, { limit }: { limit: string }) => {
   const { api, out, isJson } = session;
   if (text === undefined) return await printBlocks(session, limit);
+
   const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
-  const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
+  const { transactions: _transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
+  if (isJson)
+    return out.record({ ...block, transactions: await transactionRows(session, response), finality });
+
   const { leader, signers } = response;
-  const names = { leader: leader && validatorName(leader), signers: signers && validatorNames(signers) };
-  out.record(isJson ? { ...block, transactions, finality } : { ...block, ...names });
-  const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
-  if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
-  if (session.isCsv && response.next !== undefined) {
-    await listLaterTransactions(session, response.height, response.next);
-  }
+  out.record({
+    ...block,
+    leader: leader && validatorName(leader),
+    signers: signers && validatorNames(signers),
+  });
+  await printTransactions(session, response);
   out.unproven();
 });
 

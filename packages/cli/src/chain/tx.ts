@@ -18,6 +18,7 @@ import type { Io } from "../terminal/io.ts";
 import { objectOf } from "../terminal/output.ts";
 import { parseSigningFlags, type SubmitFlags, send } from "./operations.ts";
 import { addPendingCommands, pendingTransactions } from "./pending.ts";
+import { printContents, printTimestamps } from "./tx-report.ts";
 
 const TXID_BYTES = 32;
 
@@ -101,23 +102,8 @@ const sendCommand = command("chain tx send <file>", {
   await send(session, transaction, options);
 });
 
-function printTimestamps({ out, isCsv }: Session, { timestamps, time }: TransactionResponse): void {
-  const unit = isCsv ? "" : " ns";
-  const rows = timestamps.map(({ lane, timestamp }) => ({
-    validator: bytesToHex(lane),
-    timestamp: timestamp.toString(),
-    ...(time === undefined ? {} : { fromTime: `${timestamp - time}${unit}` }),
-  }));
-  out.list(
-    ["validator", "timestamp", "fromTime"],
-    rows,
-    "This node has no receive timestamps for the transaction.",
-    { times: ["timestamp"] },
-  );
-}
-
 const getCommand = command("chain tx get <txid>", {
-  summary: "Show a transaction's outcome and each validator's receive timestamp",
+  summary: "Show a transaction's outcome, sender and operations, and why it was refused",
   examples: ["chain tx get 9f86d081…"],
   csv: true,
 }).onSession(async (session, text: string) => {
@@ -151,7 +137,14 @@ const getCommand = command("chain tx get <txid>", {
   else out.unproven("`touchmark chain tx send` proves the outcome of a signed transaction.");
 
   out.record({ index });
-  printTimestamps(session, response);
+  out.note("");
+
+  const { code, title } = failure ?? {};
+  const outcome = { kind: status, txid: response.txid, code, title, height, isVerified: isProven };
+  if (!session.isCsv) await printContents(session, response, outcome);
+
+  out.note("");
+  await printTimestamps(session, response);
 });
 
 const signCommand = command("chain tx sign <file>", {

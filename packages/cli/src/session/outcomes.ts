@@ -8,7 +8,7 @@ import {
 } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
-import { explainRefusal, StepReceipt } from "@touchmark/tasks/internal";
+import { explainRefusal, StepReceipt, type TaskClient } from "@touchmark/tasks/internal";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
 import type { Session } from "./session.ts";
@@ -59,14 +59,29 @@ const FAILURE_MESSAGES: Partial<Record<Outcome["kind"], string>> = {
   expired: "the transaction expired before it was ordered",
 };
 
+/** Explains to its sender, whose identity `client` has, why the ledger refused a transaction. */
+export async function refusalError(
+  { api }: Session,
+  client: TaskClient,
+  outcome: Outcome,
+): Promise<CliError> {
+  const error = await explainRefusal(
+    client,
+    new TransactionError(outcome, await failureDetails(api, outcome)),
+  );
+
+  // These commands take operations, so the error names the one that failed.
+  const subject = error.operation === undefined ? "" : `the ledger refused ${error.operation}: `;
+  return new CliError(error.code, EXIT.refused, subject + error.message, error.advice, error);
+}
+
 async function explainFailure(session: Session, outcome: Outcome): Promise<CliError> {
   const { kind, code = "FAILED" } = outcome;
   if (kind === "failed" && isSafeToSignAgain(outcome)) {
-    const error = new TransactionError(outcome, await failureDetails(session.api, outcome));
-    const { message, advice } = await withInvocation(session, {}, (cli) => explainRefusal(cli.client, error));
-    // These commands take operations, so the error names the one that failed.
-    const subject = error.operation === undefined ? "" : `the ledger refused ${error.operation}: `;
-    return new CliError(code, EXIT.refused, subject + message, `${advice}\n${adviceAfter(outcome)}`, error);
+    const { message, advice, cause } = await withInvocation(session, {}, (cli) =>
+      refusalError(session, cli.client, outcome),
+    );
+    return new CliError(code, EXIT.refused, message, `${advice}\n${adviceAfter(outcome)}`, cause);
   }
   const message = FAILURE_MESSAGES[kind] ?? "the transaction is invalid";
   return new CliError(code, EXIT.refused, message, adviceAfter(outcome));
@@ -74,9 +89,7 @@ async function explainFailure(session: Session, outcome: Outcome): Promise<CliEr
 
 function adviceAfter(outcome: Outcome): string {
   const details =
-    outcome.kind === "failed"
-      ? ` \`touchmark chain tx get ${bytesToHex(outcome.txid)} --json\` shows details.`
-      : "";
+    outcome.kind === "failed" ? ` \`touchmark chain tx get ${bytesToHex(outcome.txid)}\` shows details.` : "";
   if (isSafeToSignAgain(outcome)) return `It will never execute, so it is safe to sign a new one.`;
   if (outcome.code === "WRONG_CHAIN" && outcome.isVerified) {
     return "Use the genesis and the nodes of the transaction's chain.";

@@ -186,7 +186,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
     }
     case "validators": {
       const record = { participant: ACCOUNT, status: "ACTIVE", since: "1" };
-      return { epoch: 0, items: [{ key: ZERO, isInSet: true, record }] };
+      return { epoch: 0, items: [{ key: ZERO, name: "Acme", isInSet: true, record }] };
     }
     case "peers":
       return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "HANDSHAKE", until: HORIZON }] };

@@ -29,7 +29,8 @@ function summaryOf(
   // N-49: the block was pruned during the read.
   if (found === undefined || body === undefined) return [];
 
-  const common = { txid, height: found.height, time, status: statusOfCode(found.receipt.refusal?.code) };
+  const code = found.receipt.refusal?.code;
+  const common = { txid, height: found.height, time, status: statusOfCode(code), code };
   countDecoded(body.length);
   const transaction = service.decode(body);
   // N-175: the signed transaction is for the sender only.

@@ -229,7 +229,13 @@ test("the transaction list pages through final blocks, newest first, and returns
   const all = (await list("limit=100")).items;
   expect(all.slice(0, 6).map((it) => it.txid)).toEqual(blocks.flat().map(hexTxid).reverse());
   const participant = idToText("acct", loop.builder.idOf("Ada"));
-  expect(all[0]).toMatchObject({ height: 5, status: "failed", participant, operations: ["pay.transfer"] });
+  expect(all[0]).toMatchObject({
+    height: 5,
+    status: "failed",
+    code: "INSUFFICIENT_FUNDS",
+    participant,
+    operations: ["pay.transfer"],
+  });
   for (const [filter, expected] of [
     ["limit=2", all],
     ["limit=2&height=2", all.slice(3, 6)],
