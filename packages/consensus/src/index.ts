@@ -1,4 +1,4 @@
-export { divergedHeightOf } from "./agreement/state-split.ts";
+export { divergedHeightOf, splitDiagnosis } from "./agreement/state-split.ts";
 export { ROUND_TRIP_MAX } from "./lanes/peer-clocks.ts";
 export { BUNDLE_MAX } from "./mempool/bundler.ts";
 export { Mempool } from "./mempool/mempool.ts";

@@ -1,7 +1,8 @@
 /** The part of `chain tx get` that explains a transaction: who sent what, why it failed, and when it arrived. */
 import { listValidators, type TransactionResponse, validatorName } from "@touchmark/api";
 import { type Outcome, TransactionError } from "@touchmark/client";
-import { bytesToHex, equalBytes, idToText, MILLISECOND, toJson } from "@touchmark/core";
+import { opFromJson } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, idToText, isRejection, MILLISECOND, toJson } from "@touchmark/core";
 import { keys, registry } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks/internal";
 import { describeOperations } from "@touchmark/tasks/internal/operations";
@@ -79,7 +80,11 @@ async function keyHolderName(client: TaskClient, formatter: RecordFormatter, key
 }
 
 async function printOperations(cli: Invocation, transaction: Envelope): Promise<void> {
-  const described = await unlessFailing(describeOperations(cli.client, transaction.ops));
+  const parsed = transaction.ops.map((it) => opFromJson(toJson(registry.operationSchema, it)));
+  const ops = parsed.flatMap((it) => (isRejection(it) ? [] : [it]));
+  const areAllKnown = ops.length === parsed.length;
+
+  const described = areAllKnown ? await unlessFailing(describeOperations(cli.client, ops)) : undefined;
   if (described === undefined) return printRawOperations(cli.session, transaction);
 
   cli.out.note("");

@@ -1,9 +1,13 @@
-import { type FinalityCertificate, isValidatorIndex, type PeerKey } from "@touchmark/consensus";
+import {
+  type FinalityCertificate,
+  isValidatorIndex,
+  type PeerKey,
+  splitDiagnosis,
+} from "@touchmark/consensus";
 import { Epoch, equalBytes, Height, must, Nanos, SECOND, toDigest, ZERO_DIGEST } from "@touchmark/core";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { LAST_SIGNED_REQUEST, PeerResults } from "@touchmark/node/membership/peer-results";
 import { describe, expect, test } from "vitest";
-import { splitDiagnosis } from "../../../consensus/src/agreement/state-split.ts";
 import { statusOf } from "../../src/doctor/command.ts";
 import type { Finding } from "../../src/doctor/finding.ts";
 import { Shell } from "../../src/doctor/shell.ts";
@@ -107,7 +111,7 @@ const commandsOf = (findings: readonly Finding[]) =>
 const severityOf = (findings: readonly Finding[]) =>
   statusOf(findings.map((it) => ({ check: "split", ...it })));
 
-/** The operator is told to leave the node running, and gets no command to run. */
+/** The advice is to leave the node running, and has no command. */
 function expectNoShutdown(findings: readonly Finding[]): void {
   expect(severityOf(findings)).toBe("warning");
   expect(commandsOf(findings)).toEqual([]);
