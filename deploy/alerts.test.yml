@@ -62,6 +62,37 @@ tests:
             exp_annotations:
               summary: "The validator of Acme (1f2e3d4c) is not voting, as seen by a"
               runbook: docs/guide/runbook.md#touchmarkvalidatornotvoting
+  - name: TouchmarkFrequentViewChanges
+    interval: 1m
+    input_series:
+      - series: 'touchmark_replica_events_total{instance="a",kind="viewChange"}'
+        values: 0+0x50 2+0x24 3+1x15
+      - series: 'touchmark_replica_events_total{instance="a",kind="delivered"}'
+        values: 0+60x90
+    alert_rule_test:
+      - { alertname: TouchmarkFrequentViewChanges, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkFrequentViewChanges
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", kind: "viewChange", severity: "warning" }
+            exp_annotations:
+              summary: "a has changed its leader more than five times in 30 minutes"
+              runbook: docs/guide/runbook.md#touchmarkfrequentviewchanges
+  - name: TouchmarkDoubleSigning
+    interval: 1m
+    input_series:
+      - series: 'touchmark_double_sign_timestamp_seconds{instance="a",validator="1f2e3d4c",name="Acme"}'
+        values: _x75 4500+0x1500
+    alert_rule_test:
+      - { alertname: TouchmarkDoubleSigning, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkDoubleSigning
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", validator: "1f2e3d4c", name: "Acme", severity: "critical" }
+            exp_annotations:
+              summary: "The validator of Acme (1f2e3d4c) has signed conflicting batches, as seen by a"
+              runbook: docs/guide/runbook.md#touchmarkdoublesigning
+      - { alertname: TouchmarkDoubleSigning, eval_time: 26h, exp_alerts: [] }
   - name: TouchmarkClockWrong
     interval: 1m
     input_series:

@@ -35,6 +35,20 @@ groups:
         annotations:
           summary: "The validator of {{ $labels.name }} ({{ $labels.validator }}) is not voting, as seen by {{ $labels.instance }}"
           runbook: docs/guide/runbook.md#touchmarkvalidatornotvoting
+      - alert: TouchmarkFrequentViewChanges
+        expr: increase(touchmark_replica_events_total{kind="viewChange"}[30m]) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has changed its leader more than five times in 30 minutes"
+          runbook: docs/guide/runbook.md#touchmarkfrequentviewchanges
+      - alert: TouchmarkDoubleSigning
+        expr: time() - touchmark_double_sign_timestamp_seconds < 86400
+        labels:
+          severity: critical
+        annotations:
+          summary: "The validator of {{ $labels.name }} ({{ $labels.validator }}) has signed conflicting batches, as seen by {{ $labels.instance }}"
+          runbook: docs/guide/runbook.md#touchmarkdoublesigning
       # Kubernetes removes the target of a pod that is gone, and its series with it.
       - alert: TouchmarkDown
         expr: up{job="touchmark"} == 0 or max_over_time(up{job="touchmark"}[1h]) unless up

@@ -79,3 +79,42 @@ test("status shows why a node is paused, and an unknown estimate", async () => {
   expect(out).toMatch(/^data +\/data +\S+ G\w+ +\S+ M\w+ +900 +unknown$/m);
   expect(JSON.parse((await admin("status", "--json")).out)).toEqual({ paused: "the disk is full", disks });
 });
+
+const PROGRESS = {
+  height: 12,
+  view: 3,
+  leader: "Acme (1f2e3d4c)",
+  viewTimeoutMs: 2_000,
+  phase: "prepare",
+  waitingFor: "a quorum of PREPARE votes",
+  missing: ["Bolt (2a2a2a2a)", "Core (3b3b3b3b)"],
+  missingComplaints: [],
+};
+
+test("N-1006 status shows a stuck height with its phase, missing validators, view, leader and timeout", async () => {
+  const progress = { ...PROGRESS, stuckSeconds: 23 };
+  await serveAdminSocket(() => ({ result: { ok: true, progress, quorumMargin: -1 } }));
+
+  const { out } = await admin("status");
+
+  expect(out.replaceAll(/ +/g, " ").split("\n").slice(0, 8)).toEqual([
+    "state running, but without a quorum: too few validators vote to make a block",
+    "stuckHeight 12, for 23 s",
+    "phase prepare: waiting for a quorum of PREPARE votes",
+    "missing Bolt (2a2a2a2a)",
+    " Core (3b3b3b3b)",
+    "view 3",
+    "leader Acme (1f2e3d4c)",
+    "viewTimeout 2 s",
+  ]);
+});
+
+test("N-1006 status blames no validator for a block in flight, and shows a wrong clock", async () => {
+  const result = { ok: true, progress: PROGRESS, quorumMargin: 0, clockFault: "the clock is 1 h ahead" };
+  await serveAdminSocket(() => ({ result }));
+
+  const { out } = await admin("status");
+
+  expect(out).toMatch(/^state +running\nclockFault +the clock is 1 h ahead\nview +3$/m);
+  expect(out).not.toContain("Bolt");
+});

@@ -14,6 +14,7 @@ const DEFAULT_BAN = "1h";
 const BAN_MAX = Duration.of(7n * DAY);
 const PROFILE_SECONDS = "10";
 const PROFILE_SECONDS_MAX = 300;
+const MS_PER_SECOND = 1_000;
 const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "silent"];
 
 const PEER_ADVICE = "`touchmark chain peers` lists connected and banned peers.";
@@ -66,9 +67,30 @@ const reindexCommand = command("node admin reindex", {
   examples: ["node admin reindex --home net/node-0"],
 }).onSession((session) => send(session, { kind: "reindex" }, INDEX_ADVICE));
 
+/** N-1006: the view, and what a stuck height waits for. */
+function progressFields(progress: JsonObject) {
+  const { height, view, leader, viewTimeoutMs, stuckSeconds, phase, waitingFor } = progress;
+  const viewFields = { view, leader, viewTimeout: `${Number(viewTimeoutMs) / MS_PER_SECOND} s` };
+  if (stuckSeconds === undefined) return viewFields;
+
+  return {
+    stuckHeight: `${height}, for ${stuckSeconds} s`,
+    phase: `${phase}: waiting for ${waitingFor}`,
+    missing: progress["missing"],
+    ...viewFields,
+    notAskingForNewLeader: progress["missingComplaints"],
+  };
+}
+
+function stateOf(progress: JsonObject | undefined, quorumMargin: unknown): string {
+  if (Number(quorumMargin) < 0)
+    return "running, but without a quorum: too few validators vote to make a block";
+  return progress?.["stuckSeconds"] === undefined ? "running" : "running, but stuck";
+}
+
 const statusCommand = command("node admin status", {
   summary:
-    "Show whether the node is running or paused, which validators do not vote, its free disk space and the days until each disk is full",
+    "Show whether the node is running or paused, what a stuck height waits for, which validators do not vote, its free disk space and the days until each disk is full",
   examples: ["node admin status --home net/node-0"],
 }).onSession(async (session) => {
   const { ok: _, ...status } = await callAdmin(session, { kind: "status" }, "Check the node's log.");
@@ -76,15 +98,18 @@ const statusCommand = command("node admin status", {
   if (session.isJson) return out.record(status);
 
   const { paused, halted, stateSync, finalHeight, peers, disks = [] } = status;
-  const { stalled, blockAgeSeconds, quorumMargin, notVoting, reloadFailure } = status;
+  const { stalled, blockAgeSeconds, quorumMargin, notVoting, clockFault, reloadFailure } = status;
+  const [progress] = rowsOf({ items: [status["progress"] ?? []].flat() });
   out.record({
-    state: paused === undefined && halted === undefined ? "running" : undefined,
+    state: paused === undefined && halted === undefined ? stateOf(progress, quorumMargin) : undefined,
     paused,
     halted,
     stateSync,
+    clockFault,
     stalled,
     finalHeight,
     blockAgeSeconds,
+    ...(progress && progressFields(progress)),
     peers,
     quorumMargin,
     notVoting: (Array.isArray(notVoting) && notVoting.join("; ")) || undefined,

@@ -26,7 +26,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   restore: "Create a node's home directory from a backup",
   secret: "Rotate the ledger secret",
   snapshot: "Export or import a state snapshot",
-  debug: "Collect or compare diagnostic dumps",
+  debug: "Collect or compare diagnostic dumps, or print the write-ahead log",
 };
 
 /** A child handles SIGHUP before it prints anything. If its log is silent, this time must be enough. */

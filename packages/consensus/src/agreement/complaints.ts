@@ -170,7 +170,7 @@ export class Complaints {
    * Complaints expire, or unrelated stalls that are hours apart would add up to a view change. They do not
    * expire while the chain is stalled, so that a quorum forms however irregularly they arrive.
    */
-  private isComplaining(validator: ValidatorIndex): boolean {
+  isComplaining(validator: ValidatorIndex): boolean {
     const { now, view, highestFinalHeight } = this.state;
     const complaint = this.complainers.get(validator);
     return (

@@ -171,6 +171,10 @@ export class Ballot {
     return this.byValidator.size === 0;
   }
 
+  has(validator: ValidatorIndex, view: View): boolean {
+    return this.byValidator.get(validator)?.view === view;
+  }
+
   /** Returns false if the validator has already voted in this view or a later one. */
   add(vote: Vote): boolean {
     const known = this.byValidator.get(vote.validator);
@@ -246,6 +250,12 @@ export class FinalBallot {
   /** Whether the validator has sent a FINAL without a view, or one of this view. */
   has(validator: ValidatorIndex, view: View | undefined): boolean {
     return this.plain.has(validator) || (view !== undefined && this.inView.get(validator)?.view === view);
+  }
+
+  /** The validators that have signed this result, in any view. */
+  signersOf(result: FinalBody): readonly ValidatorIndex[] {
+    const groups = this.groups.filter((it) => isSameState(it.final, result));
+    return groups.flatMap(({ signers }) => signers.map((it) => it.validator));
   }
 
   /** Whether any vote has no view, or another view than this one. */

@@ -74,6 +74,10 @@ export class Pacemaker {
     this.timeout = context.state.params.viewTimeout;
   }
 
+  get viewTimeout(): Duration {
+    return this.timeout;
+  }
+
   get deadlineAt(): Nanos | undefined {
     return this.deadline;
   }

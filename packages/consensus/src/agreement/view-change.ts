@@ -67,6 +67,12 @@ export class ViewChanger {
     return this.claims.get(validator)?.view === this.context.state.view + 1;
   }
 
+  /** Whether the validator has requested this replica's view or a later one. */
+  hasRequested(validator: ValidatorIndex): boolean {
+    const claim = this.claims.get(validator);
+    return claim !== undefined && claim.view >= this.context.state.view;
+  }
+
   leaveFor(view: View, reason: string): void {
     const { state } = this.context;
     if (view <= state.view || state.halted) return;

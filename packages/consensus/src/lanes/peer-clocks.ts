@@ -112,6 +112,11 @@ export class PeerClocks {
     return offset;
   }
 
+  hasFreshSample(peer: ValidatorKey, now: Nanos): boolean {
+    const sample = this.samples.get(bytesToKey(peer));
+    return sample !== undefined && now - sample.measuredAt <= this.params.clockSampleTtl;
+  }
+
   private freshSamples(now: Nanos): readonly Sample[] {
     return [...this.samples.values()].filter((it) => now - it.measuredAt <= this.params.clockSampleTtl);
   }

@@ -1,6 +1,7 @@
 import { assertNever, type Height, must, Nanos, View } from "@touchmark/core";
 import { Complaints } from "../agreement/complaints.ts";
 import { Delivery } from "../agreement/delivery.ts";
+import { diagnose } from "../agreement/diagnosis.ts";
 import { FinalVoting } from "../agreement/final-voting.ts";
 import { Inclusion } from "../agreement/inclusion.ts";
 import { Instances } from "../agreement/instance.ts";
@@ -23,7 +24,7 @@ import { RULES, type Rules } from "../protocol/rules.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import { Epochs } from "../state/epochs.ts";
-import type { Effect, Input, ReplicaConfig, StateMachine } from "../state/io.ts";
+import type { Diagnosis, Effect, Input, ReplicaConfig, StateMachine } from "../state/io.ts";
 import { ReplicaState } from "../state/replica-state.ts";
 import { Archive } from "../sync/archive.ts";
 import { CatchUp } from "../sync/catch-up.ts";
@@ -91,6 +92,10 @@ export class Replica implements StateMachine<Input, Effect> {
   leadership() {
     const { view, committee } = this.incarnation.state;
     return { view, leader: committee.keyOf(committee.leaderOf(view)) };
+  }
+
+  diagnose(): Diagnosis {
+    return this.incarnation.diagnose();
   }
 
   inForce() {
@@ -239,6 +244,11 @@ export class Incarnation implements StateMachine<Input, Effect> {
   screen(message: Message): Message | undefined {
     const { state, instances, postponedCommits } = this;
     return screenMessage({ state, instances, postponedCommits }, message);
+  }
+
+  diagnose(): Diagnosis {
+    const { state, lanes, clocks, instances, open, sightings, pacemaker, complaints, views } = this;
+    return diagnose({ state, lanes, clocks, instances, open, sightings, pacemaker, complaints, views });
   }
 
   step(input: Input): readonly Effect[] {

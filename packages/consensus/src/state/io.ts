@@ -1,4 +1,4 @@
-import type { Digest, Epoch, Height, Nanos, Txid, View } from "@touchmark/core";
+import type { Digest, Duration, Epoch, Height, Nanos, Txid, View } from "@touchmark/core";
 import type {
   ArchivedBlock,
   Block,
@@ -68,6 +68,41 @@ export type Input = { readonly now: Nanos } & (
   | ({ readonly kind: "speculated" } & SpeculativeResult)
 );
 
+/** What a height waits for. The phases from "clocks" to "final" are the steps of a block, in order. */
+export type Phase =
+  /** No block is needed, as far as this replica can tell. */
+  | "idle"
+  /** S-7: an idle block is due, and too few validators answer pings. */
+  | "clocks"
+  /** C-2: too few lanes have advanced for any leader to propose. */
+  | "lanes"
+  | "proposal"
+  | "batches"
+  | "bodies"
+  | "prepare"
+  | "commit"
+  /** The height is decided, and this replica lacks its cut. */
+  | "block"
+  | "execution"
+  | "final"
+  | "viewChange"
+  | "newView";
+
+/** The state of agreement on the lowest height that is not final, as one replica sees it. */
+export interface Diagnosis {
+  readonly height: Height;
+  readonly view: View;
+  readonly leader: ValidatorKey;
+  readonly viewTimeout: Duration;
+  readonly phase: Phase;
+  /** The validators whose votes, proposal or batches the phase lacks. */
+  readonly missing: readonly ValidatorKey[];
+  /** P-12: while this replica complains about the view, the validators that do not. */
+  readonly missingComplaints: readonly ValidatorKey[];
+  /** The rule for which this replica has rejected the leader's proposal. */
+  readonly rejection?: string | undefined;
+}
+
 /** The interface that the node and the simulator drive, and that a protocol fork implements. */
 export interface StateMachine<I, E> {
   step(input: I): readonly E[];
@@ -80,6 +115,8 @@ export interface StateMachine<I, E> {
   completeChunks?(): Iterable<WalChunk>;
   /** For monitoring. Called only after the first step. */
   leadership?(): { readonly view: View; readonly leader: ValidatorKey };
+  /** For monitoring. Called only after the first step, and must change no state. */
+  diagnose?(): Diagnosis;
   /** E-11: the version and the parameters of the current epoch. */
   inForce?(): { readonly version: number; readonly params: Params };
 }

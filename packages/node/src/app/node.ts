@@ -27,6 +27,7 @@ import { type OpenedHome, readForks } from "../config/home.ts";
 import { readHomeVersion, writeHomeVersion } from "../config/home-version.ts";
 import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
+import { ProgressMonitor } from "../consensus/progress-monitor.ts";
 import { type LoadedFork, loadFork } from "../consensus/protocol-file.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
@@ -199,6 +200,7 @@ export class TouchmarkNode {
   readonly peerManager: PeerManager;
   readonly protocol: Protocol;
   readonly membership: Membership;
+  readonly progress: ProgressMonitor;
   signerFailure: NodeError | undefined;
   private readonly holder: KeyHolder;
   private readonly metrics: NodeMetrics;
@@ -361,6 +363,14 @@ export class TouchmarkNode {
     });
     lifecycle.add(this.membership);
     this.liveness = this.createLivenessMonitor();
+    this.progress = lifecycle.add(this.createProgressMonitor());
+  }
+
+  private createProgressMonitor(): ProgressMonitor {
+    return new ProgressMonitor({
+      diagnose: () => this.protocol.loop.diagnose(),
+      labelOf: (key) => `${this.liveness.nameOf(key)} (${shortKey(key)})`.trim(),
+    });
   }
 
   private createLivenessMonitor(): LivenessMonitor {
@@ -568,6 +578,7 @@ export class TouchmarkNode {
       signerFailed: (error) => void this.handleSignerFailure(error),
       evidence: (against, evidence) => {
         this.log.warn("a validator signed two conflicting batches", { key: bytesToHex(against) });
+        metrics.doubleSigned({ validator: shortKey(against), name: this.liveness.nameOf(against) });
         this.membership.reportEvidence(against, evidence);
       },
       halted: (diagnosis) => this.halt(diagnosis),

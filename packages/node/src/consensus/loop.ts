@@ -8,6 +8,7 @@
 import {
   type Admission,
   type Block,
+  type Diagnosis,
   type Effect,
   type FinalityCertificate,
   type Fork,
@@ -175,6 +176,11 @@ export class ConsensusLoop {
   /** The replica's report on its view and leader. Undefined if it is not running or makes no such report. */
   get leadership() {
     return this.running ? this.replica.leadership?.() : undefined;
+  }
+
+  /** Undefined if the replica is not running or makes no such report. */
+  diagnose(): Diagnosis | undefined {
+    return this.running ? this.replica.diagnose?.() : undefined;
   }
 
   /** E-11: undefined unless the replica runs and reports its settings. */

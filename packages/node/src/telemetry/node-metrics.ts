@@ -89,6 +89,11 @@ export class NodeMetrics {
     "Final blocks for which the validator's vote did not arrive",
     VALIDATOR_LABELS,
   );
+  private readonly doubleSigns = this.metrics.gauge(
+    "double_sign_timestamp_seconds",
+    "Time at which this node obtained proof that the validator signed conflicting batches",
+    VALIDATOR_LABELS,
+  );
   private readonly uncertainty = this.metrics.gauge("clock_uncertainty_seconds", "Error bound from chrony");
   private readonly clockFault = this.metrics.gauge("clock_fault", "1 if the validators contradict the clock");
   private readonly futureLanes = this.metrics.gauge(
@@ -165,6 +170,7 @@ export class NodeMetrics {
   startAtZero(faults: readonly string[], topics: readonly string[]): void {
     // The other codes are too many to list, and a faulty peer repeats them.
     this.rejections.inc({ code: "BAD_SIGNATURE" }, 0);
+    this.events.set("viewChange", 0);
 
     for (const fault of faults) {
       this.faults.inc({ fault }, 0);
@@ -186,6 +192,11 @@ export class NodeMetrics {
   replicaEvent(event: ReplicaEvent): void {
     this.events.set(event.kind, (this.events.get(event.kind) ?? 0) + 1);
     if (event.kind === "prepared") this.stages.prepared(event.height);
+  }
+
+  /** S-5: only the lane of a validator or a joiner can be proven faulty, which bounds the labels. */
+  doubleSigned(labels: ReturnType<LabelsOf>): void {
+    this.doubleSigns.setToCurrentTime(labels);
   }
 
   signerLost(): void {

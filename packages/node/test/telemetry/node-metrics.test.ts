@@ -47,6 +47,19 @@ test("heights, transactions, rejections and events are exported", async () => {
   expect(text).toMatch(/touchmark_cpu_seconds_total \d/);
 });
 
+test("view changes are counted from zero, and a double signer is exported with its name and the time", async () => {
+  const clock = vi.spyOn(Date, "now").mockReturnValue(90_000);
+  onTestFinished(() => clock.mockRestore());
+  const metrics = new NodeMetrics();
+
+  metrics.startAtZero([], []);
+  metrics.doubleSigned({ validator: "1f2e3d4c", name: "Acme" });
+
+  const text = await metrics.toText();
+  expect(text).toContain('touchmark_replica_events_total{kind="viewChange"} 0\n');
+  expect(text).toContain('touchmark_double_sign_timestamp_seconds{validator="1f2e3d4c",name="Acme"} 90\n');
+});
+
 test("each transaction is measured once per stage", async () => {
   const metrics = new NodeMetrics();
   const { stages } = metrics;

@@ -156,6 +156,7 @@ function statusOf(node: TouchmarkNode, host: HostMonitor) {
     ...rest,
     blockAgeSeconds: Math.floor(liveness.blockAgeSeconds),
     stalled: describeStall(liveness),
+    progress: node.progress.report,
     quorumMargin: liveness.quorumMargin,
     notVoting: describeAbsences(liveness),
     key: bytesToHex(key),

@@ -17,6 +17,7 @@ import {
 } from "@touchmark/core";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { SETTING_NAMES } from "@touchmark/node/config/settings";
+import { progressReport } from "@touchmark/node/consensus/progress-monitor";
 import { UNDO_HEIGHTS } from "@touchmark/node/execution/undo-records";
 import { dialBackResult, requestDialBack } from "@touchmark/node/p2p/dial-back";
 import { chainSpace, SINGLETON_KEY, TRADE_GAP_CODES, type TradeGap, tradeGap } from "@touchmark/state";
@@ -45,6 +46,7 @@ export const nodeReport = tuple({
   tradeGaps: list(tradeGap, 0, TRADE_GAP_CODES.length),
   quorum: anyInteger,
   isConsensusRunning: boolean,
+  progress: optional(progressReport),
   /** Why the remote signer failed, if it has. */
   signerFailure: optional(tuple({ code: shortText, problem: longText, advice: shortText })),
   isClockWrong: boolean,
@@ -97,6 +99,7 @@ export async function reportOf(node: TouchmarkNode, tradeGaps: readonly TradeGap
     tradeGaps,
     quorum: protocol.loop.committees.current.quorum,
     isConsensusRunning: protocol.loop.isRunning,
+    progress: node.progress.report,
     signerFailure: signerFailure && {
       code: signerFailure.code,
       problem: signerFailure.problem,

@@ -19,6 +19,7 @@ import {
   checkVersions,
 } from "./network-checks.ts";
 import { checkPorts } from "./port-check.ts";
+import { checkProgress } from "./progress-check.ts";
 import { checkSecret } from "./secret-check.ts";
 import { checkServices } from "./service-check.ts";
 import { checkSigner } from "./signer-check.ts";
@@ -38,6 +39,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   peers: checkPeers,
   clock: checkClock,
   lag: checkLag,
+  progress: checkProgress,
   versions: checkVersions,
   program: checkProgram,
   secret: checkSecret,

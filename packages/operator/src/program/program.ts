@@ -59,6 +59,7 @@ import { rollback } from "../admin/rollback.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
+import { walLines } from "../admin/wal-printer.ts";
 import { recoverQuorum } from "../recovery/quorum.ts";
 import { RecoveryKey } from "../recovery/recovery-key.ts";
 import { rehearse } from "../rehearsal/rehearse.ts";
@@ -570,7 +571,9 @@ function addSnapshotCommands(run: Invocation): void {
 }
 
 function addDebugCommands(run: Invocation): void {
-  const debug = run.program.command("debug").description("collect diagnostics and compare nodes");
+  const debug = run.program
+    .command("debug")
+    .description("collect diagnostics, print the WAL and compare nodes");
   debug
     .command("dump")
     .description("write diagnostics for a bug report, without keys")
@@ -583,6 +586,14 @@ function addDebugCommands(run: Invocation): void {
         throw new NodeError(existsSync(to) ? "DESTINATION_EXISTS" : "HOME_IO", { at: to, cause });
       }
       run.print({ dump: resolve(to) });
+    });
+  debug
+    .command("wal")
+    .description("print the write-ahead log of a running or stopped node, one record per line")
+    .action(async () => {
+      const lines = await walLines(run.home);
+      for (const { json, text } of lines) run.print(json, text);
+      if (lines.length === 0) run.io.err("The write-ahead log has no records.\n");
     });
   debug
     .command("diff <a> <b>")

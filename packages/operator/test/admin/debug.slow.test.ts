@@ -1,15 +1,17 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Height, must, toDigest } from "@touchmark/core";
+import { homePaths } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { recordOf, voteOf } from "../../../node/test/storage/wal/records.ts";
 import { genesisOf, history } from "../../../services/test/test-chain.ts";
 import { run } from "../program/run.ts";
 import { alterBlock } from "./altered-history.ts";
-import { alter, homeWith } from "./signed-home.ts";
+import { alter, emptyHome, homeWith } from "./signed-home.ts";
 
 const GENESIS = genesisOf();
 const OTHER = toDigest(new Uint8Array(32).fill(7));
@@ -78,4 +80,34 @@ test("a dump has the settings and recent heights, can be diffed, and contains no
     out: "",
     err: expect.stringMatching(/^DIFF_NO_OVERLAP/),
   });
+});
+
+test("debug wal prints each record in order, as text or as JSON", async () => {
+  const home = await homeWith(GENESIS, temporaryDirectory(), [voteOf(3), recordOf(200), voteOf(4)]);
+
+  const { code, out } = await run("debug", "wal", "--home", home);
+  const json = await run("debug", "wal", "--home", home, "--json");
+
+  expect([code, ...out.trimEnd().split("\n")]).toEqual([
+    0,
+    expect.stringMatching(/^sent message=prepare epoch=0 view=0 height=3 digest=[\da-f]{8}$/),
+    expect.stringMatching(/^body txid=[\da-f]{8} bytes=200 arrived=1970-01-01T00:00:00.000Z$/),
+    expect.stringMatching(/^sent message=prepare epoch=0 view=0 height=4 /),
+  ]);
+  expect(JSON.parse(must(json.out.split("\n")[0], "a line"))).toMatchObject({
+    kind: "sent",
+    height: 3,
+    digest: expect.stringMatching(/^[\da-f]{64}$/),
+  });
+});
+
+test("debug wal says that a new home has no records, and creates no WAL", async () => {
+  const home = emptyHome(GENESIS);
+
+  expect(await run("debug", "wal", "--home", home)).toEqual({
+    code: 0,
+    out: "",
+    err: "The write-ahead log has no records.\n",
+  });
+  expect(existsSync(homePaths(home).wal)).toBe(false);
 });

@@ -22,6 +22,7 @@ import {
   SECOND,
   secretKeyFromSeed,
   toDigest,
+  View,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -36,6 +37,7 @@ import { recordBackup } from "../../src/admin/last-backup.ts";
 import { formatResults, statusOf } from "../../src/doctor/command.ts";
 import { type Result, runChecks } from "../../src/doctor/doctor.ts";
 import { fix, ok, unknown, warning } from "../../src/doctor/finding.ts";
+import { checkProgress } from "../../src/doctor/progress-check.ts";
 import { Shell } from "../../src/doctor/shell.ts";
 import { checkSplit } from "../../src/doctor/split-check.ts";
 import { examine, type RunningNode, type Subject } from "../../src/doctor/subject.ts";
@@ -401,4 +403,33 @@ test("if all peers have new keys, the advice names a recovery and not stopped va
   };
   const results = await runChecks({ ...(await examine(home, { flags: {}, env: {} })), node });
   expect(JSON.stringify(results)).toMatch(/older than a quorum recovery.*may be running without it/);
+});
+
+test("N-1006 a stuck height is explained, and becomes critical after doctor.stall-seconds", async () => {
+  const subject = await examine(home, { flags: {}, env: {} });
+  const { report, ...rest } = must(nodeWith([]).node, "a node");
+  const findingsAfter = (stuckSeconds: number | undefined) => {
+    const progress = {
+      height: Height.of(11),
+      view: View.of(2),
+      leader: "Acme",
+      viewTimeoutMs: 4_000,
+      phase: "prepare",
+      waitingFor: "a quorum of PREPARE votes",
+      missing: ["Bolt", "Core"],
+      missingComplaints: ["Core"],
+      stuckSeconds,
+    };
+    return checkProgress({ ...subject, node: { ...rest, report: { ...report, progress } } });
+  };
+
+  expect(await findingsAfter(undefined)).toMatchObject([{ status: "ok" }]);
+  expect(await findingsAfter(20)).toMatchObject([
+    {
+      status: "warning",
+      message:
+        "Height 11 has been stuck for 20 seconds. It waits for a quorum of PREPARE votes. Missing: Bolt, Core. View 2 is led by Acme, with a timeout of 4 seconds. This node asks for another leader, but these do not: Core.",
+    },
+  ]);
+  expect(await findingsAfter(181)).toMatchObject([{ status: "critical", code: "HEIGHT_STUCK" }]);
 });

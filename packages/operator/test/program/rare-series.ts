@@ -12,7 +12,7 @@ import { onTestFinished } from "vitest";
 import { issueCertificate } from "../../../node/test/config/certificate.ts";
 import { HostMonitor } from "../../src/admin/host-monitor.ts";
 
-/** The series that a healthy node without TLS, peers, a history or a scheduled upgrade does not have. */
+/** The series that a healthy node without TLS, peers, a history, refusals or a scheduled upgrade does not have. */
 export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
   const node = new NodeMetrics();
   node.updateVersions(
@@ -20,6 +20,7 @@ export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
     () => true,
     () => ({ validator: "1f2e3d4c", name: "Acme" }),
   );
+  node.doubleSigned({ validator: "1f2e3d4c", name: "Acme" });
   const home = mkdtempSync(join(tmpdir(), "touchmark-series-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   const paths = {
@@ -39,5 +40,6 @@ export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
   const files = new Metrics();
   const { transferred } = new FileTelemetry(files, () => undefined);
   transferred.inc({ kind: "sent" });
+  files.counter("refusals_total", "Refused transactions", ["code"]).inc({ code: "INSUFFICIENT_FUNDS" });
   return (await node.toText()) + (await host.renderMetrics()) + (await files.toText());
 }

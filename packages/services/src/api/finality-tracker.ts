@@ -3,7 +3,7 @@ import { byteAt, type Duration, Height, Nanos, type Txid } from "@touchmark/core
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { BlockRecord } from "@touchmark/node/execution/tables";
 import { unlessDamaged } from "@touchmark/node/storage/damage-reports";
-import type { Transaction } from "@touchmark/state";
+import type { RefusalCode, Transaction } from "@touchmark/state";
 import { ActivityLog } from "./activity-log.ts";
 import { ExpiryCheck } from "./expiry-check.ts";
 import { type AwaitedTransaction, OutcomeWaiters, type Watch } from "./outcome-waiters.ts";
@@ -79,8 +79,6 @@ export class FinalTxidFilter {
   }
 }
 
-/** Read all receipts of a block in one pass if at least 1 in this many of its transactions is awaited. */
-const BULK_READ_RATIO = 8;
 /** Recent certificates are cached because they may not be on disk yet. */
 const CACHED_CERTIFICATES = 64;
 /** If more heights than this become final at once, skip reading their blocks unless a request is waiting. */
@@ -98,6 +96,8 @@ export class FinalityTracker {
   private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
   private readonly expiry: ExpiryCheck;
   readonly activity = new ActivityLog(() => Date.now());
+  /** Called for each refused transaction of a final block, except in blocks that a large step skips. */
+  onRefusal: (code: RefusalCode) => void = () => undefined;
   finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
   private firstHorizon: FinalityTracker["cachedHorizon"];
@@ -200,7 +200,7 @@ export class FinalityTracker {
       this.cachedHorizon = { height: block.height, horizon: block.horizon };
       this.txids.add(block);
       this.activity.add(block);
-      if (!this.waiters.isEmpty) unlessDamaged(() => this.resolveFinal(block));
+      unlessDamaged(() => this.reportOutcomes(block));
     }
 
     const horizon = this.waiters.isEmpty ? undefined : unlessDamaged(() => this.horizon);
@@ -213,15 +213,16 @@ export class FinalityTracker {
     return this.waiters.watch(transactions);
   }
 
-  private resolveFinal({ height, transactions }: BlockRecord): void {
+  private reportOutcomes({ height, transactions }: BlockRecord): void {
+    if (transactions.length === 0) return;
     const { chain, waiters } = this;
-    const isAwaited = transactions.map(({ txid }) => waiters.has(txid));
-    const awaited = transactions.filter((_, at) => isAwaited[at]);
-    if (awaited.length === 0) return;
-    const isBulkRead = awaited.length * BULK_READ_RATIO >= transactions.length;
-    const statuses = isBulkRead ? chain.transactionReceipts(height).filter((_, at) => isAwaited[at]) : [];
-    for (const [at, { txid }] of awaited.entries()) {
-      waiters.resolve(txid, { kind: "final", height, status: statuses[at] });
+    const statuses = chain.transactionReceipts(height);
+
+    for (const { refusal } of statuses) if (refusal !== undefined) this.onRefusal(refusal.code);
+
+    if (waiters.isEmpty) return;
+    for (const [at, { txid }] of transactions.entries()) {
+      if (waiters.has(txid)) waiters.resolve(txid, { kind: "final", height, status: statuses[at] });
     }
   }
 }

@@ -184,6 +184,9 @@ export class ApiServer {
 
     const { metrics, finality } = this;
     this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
+    // A receipt can hold only a code that the ledger or an installed module defines, which bounds the label.
+    const refusals = metrics.counter("refusals_total", "Refused transactions in final blocks", ["code"]);
+    finality.onRefusal = (code) => refusals.inc({ code });
     this.duration = metrics.histogram(
       "api_request_duration_seconds",
       "Time from request headers to response",

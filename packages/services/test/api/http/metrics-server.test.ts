@@ -6,7 +6,7 @@ import type { Liveness } from "@touchmark/node/membership/liveness";
 import { expect, onTestFinished, test } from "vitest";
 import { connectToNode } from "../../../src/api/node-link.ts";
 import { HEALTHY_LIVENESS } from "../../healthy-liveness.ts";
-import { call, problem, startNode } from "../node.ts";
+import { call, payment, problem, startNode } from "../node.ts";
 
 async function page(url: string): Promise<readonly [status: number, text: string]> {
   const response = await fetch(url);
@@ -20,6 +20,17 @@ test("N-74 /metrics combines the metrics of the consensus and API threads", asyn
   expect(status).toBe(200);
   expect(text).toContain("# HELP touchmark_heights heights\n");
   expect(text).toContain('touchmark_api_responses_total{status="200"} 1\n');
+});
+
+test("refused transactions are counted by code, even if no client of this node waits for them", async () => {
+  const { loop, metricsUrl } = await startNode();
+
+  await loop.commit([payment(loop, 900_000_000), payment(loop, 25), payment(loop, 900_000_001)]);
+
+  const [, text] = await page(`${metricsUrl}/metrics`);
+  expect(text.match(/^touchmark_refusals_total.*/gm)).toEqual([
+    'touchmark_refusals_total{code="INSUFFICIENT_FUNDS"} 2',
+  ]);
 });
 
 test("N-74 a node is healthy unless halted, and ready when it has peers and is caught up", async () => {
