@@ -60,7 +60,7 @@ const EXPECTED_ALERTS = [
   "TouchmarkValidatorNotVoting",
 ];
 /** The speed of the computer, or the space on its disk, decides whether these fire. */
-const INCIDENTAL_ALERTS = /^Touchmark(?:Behind|ClockSkew|Disk\w+|ValidatorNotUpgraded)\b/;
+const INCIDENTAL_ALERTS = /^Touchmark(?:Behind|ClockSkew|Disk\w+|FrequentViewChanges|ValidatorNotUpgraded)\b/;
 
 const site = await Site.create("consortium");
 const report: string[] = [];

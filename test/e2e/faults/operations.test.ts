@@ -91,7 +91,9 @@ test("the ledger secret is in no log, metric, status or diagnostic dump", async 
     await (await fetch(`${network.urlOf(VALIDATOR)}/v1/status`)).text(),
   ];
   expect(JSON.parse(must(outputs[0], "the dump"))).toMatchObject({
-    running: { status: { chainId: network.genesis.chainId } },
+    running: {
+      status: { chainId: network.genesis.chainId, progress: { viewTimeoutMs: expect.any(Number) } },
+    },
   });
   const secret = Buffer.from(network.secret);
   // The last two forms are how JSON and template strings print a byte array.

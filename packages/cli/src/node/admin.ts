@@ -8,7 +8,7 @@ import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration, parseInteger } from "../terminal/flags.ts";
-import { type JsonObject, rowsOf, textOf } from "../terminal/output.ts";
+import { isObject, type JsonObject, rowsOf, textOf } from "../terminal/output.ts";
 
 const DEFAULT_BAN = "1h";
 const BAN_MAX = Duration.of(7n * DAY);
@@ -99,7 +99,7 @@ const statusCommand = command("node admin status", {
 
   const { paused, halted, stateSync, finalHeight, peers, disks = [] } = status;
   const { stalled, blockAgeSeconds, quorumMargin, notVoting, clockFault, reloadFailure } = status;
-  const [progress] = rowsOf({ items: [status["progress"] ?? []].flat() });
+  const progress = isObject(status["progress"]) ? status["progress"] : undefined;
   out.record({
     state: paused === undefined && halted === undefined ? stateOf(progress, quorumMargin) : undefined,
     paused,

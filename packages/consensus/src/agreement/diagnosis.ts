@@ -111,8 +111,8 @@ function waitForProposal(context: DiagnosisContext, instance: Instance | undefin
 
   // A proposal alone does not show that a block is needed, because a faulty leader can send a useless one.
   const oldest = sightings.dueSoon.find((it) => !state.isFinished(it));
-  const forClocks = oldest === undefined ? waitForClocks(context) : undefined;
-  if (forClocks !== undefined) return forClocks;
+  const forPings = oldest === undefined ? waitForPings(context) : undefined;
+  if (forPings !== undefined) return forPings;
 
   const horizon = neededHorizon(context, oldest);
   if (horizon === undefined) return IDLE;
@@ -133,12 +133,12 @@ function waitForProposal(context: DiagnosisContext, instance: Instance | undefin
 }
 
 /** A lane advances for an idle block only if peers' clocks confirm that it is due, so correct lanes lag too. */
-function waitForClocks({ state, clocks }: DiagnosisContext): Wait | undefined {
+function waitForPings({ state, clocks }: DiagnosisContext): Wait | undefined {
   const { committee, delivered, now, params } = state;
   if (now < delivered.horizon + params.idleInterval) return undefined;
 
   const missing = committee.keys.filter((key) => !state.isSelf(key) && !clocks.hasFreshSample(key, now));
-  return committee.n - missing.length < committee.quorum ? { phase: "clocks", missing } : undefined;
+  return committee.n - missing.length < committee.quorum ? { phase: "pings", missing } : undefined;
 }
 
 /** The time that the lanes must reach for the next block. Undefined if no block is needed. */

@@ -68,12 +68,12 @@ export type Input = { readonly now: Nanos } & (
   | ({ readonly kind: "speculated" } & SpeculativeResult)
 );
 
-/** What a height waits for. The phases from "clocks" to "final" are the steps of a block, in order. */
+/** What a height waits for. The phases from "pings" to "final" are the steps of a block, in order. */
 export type Phase =
   /** No block is needed, as far as this replica can tell. */
   | "idle"
   /** S-7: an idle block is due, and too few validators answer pings. */
-  | "clocks"
+  | "pings"
   /** C-2: too few lanes have advanced for any leader to propose. */
   | "lanes"
   | "proposal"

@@ -68,7 +68,7 @@ test("an idle chain without a quorum names the silent validators once its next b
 
   cluster.run(T0 + MINUTE + 10n * SECOND);
 
-  expect(diagnosisAt(cluster, 1)).toMatchObject({ phase: "clocks", missing: [2, 3] });
+  expect(diagnosisAt(cluster, 1)).toMatchObject({ phase: "pings", missing: [2, 3] });
 });
 
 test("a leader that does not propose is named, with the validators that a view change still needs", () => {

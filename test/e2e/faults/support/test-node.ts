@@ -57,6 +57,7 @@ await runNodeMain({
     let isLeader = false;
     return {
       leadership: () => replica.leadership(),
+      diagnose: () => replica.diagnose(),
       inForce: () => replica.inForce(),
       step(input) {
         if (input.kind === "message") {
