@@ -1,5 +1,5 @@
 /** `touchmark-node debug wal`: one line for each record of the WAL, oldest first. */
-import type { Cut, FinalBody, LaneBatch, SignedOnce, WalRecord } from "@touchmark/consensus";
+import type { Cut, FinalityCertificate, LaneBatch, MessageOf, SignedOnce, WalRecord } from "@touchmark/consensus";
 import { assertNever, bytesToHex, MILLISECOND, type Nanos } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { shortKey } from "@touchmark/node/membership/liveness";
@@ -99,7 +99,8 @@ function messageFields(message: SignedOnce): Fields {
   }
 }
 
-function resultFields({ epoch, view, height, digest, stateRoot }: FinalBody & { view?: number }): Fields {
+function resultFields(result: FinalityCertificate | MessageOf<"final">): Fields {
+  const { epoch, view, height, digest, stateRoot } = result;
   return { epoch, view, height, digest, stateRoot };
 }
 
