@@ -1,5 +1,12 @@
 /** `touchmark-node debug wal`: one line for each record of the WAL, oldest first. */
-import type { Cut, FinalityCertificate, LaneBatch, MessageOf, SignedOnce, WalRecord } from "@touchmark/consensus";
+import type {
+  Cut,
+  FinalityCertificate,
+  LaneBatch,
+  MessageOf,
+  SignedOnce,
+  WalRecord,
+} from "@touchmark/consensus";
 import { assertNever, bytesToHex, MILLISECOND, type Nanos } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { shortKey } from "@touchmark/node/membership/liveness";
