@@ -7,6 +7,7 @@ import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
 import type { PeerComparison } from "./peer/main.ts";
+import { MEASURES } from "./peer/report.ts";
 import type { Part } from "./scale-plots.ts";
 import { SMALL_STATE } from "./state/state.ts";
 
@@ -43,7 +44,9 @@ network in a new directory.
 
 peer measures Touchmark, a Cosmos SDK chain and bare CometBFT in turn with the same method, and prints the
 medians, their ranges and their ratios. --with adds a commit as a fourth system. It needs Go and Linux.
-With --quick, it measures only the peak load, and omits the Cosmos SDK.
+With --quick, it measures only the peak load, and omits the Cosmos SDK. --only pause measures only the
+longest pauses after the leader is killed and after a partition heals, which need nftables and user
+namespaces.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
@@ -151,7 +154,7 @@ type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
 const COMPARE_FLAGS = ["with", "separate", "scale"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
-  ["peer", [...COMMON_FLAGS, "with", "quick", "validators"]],
+  ["peer", [...COMMON_FLAGS, "with", "quick", "only", "validators"]],
   ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
   ["calibrate", ["validators", "seed", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
@@ -217,8 +220,7 @@ function quickOf(benches: readonly Bench[]): readonly Bench[] {
 }
 
 /** Suggestions for a pattern: full figure names and their segments. */
-function namesAndParts(benches: readonly Bench[]): readonly string[] {
-  const names = benches.flatMap((bench) => bench.kinds.map((kind) => kind.bench));
+function namesAndParts(names: readonly string[]): readonly string[] {
   return [...new Set([...names.flatMap((name) => name.split(".")), ...names])];
 }
 
@@ -232,11 +234,14 @@ function containsInOrder(name: string, parts: readonly string[]): boolean {
   return true;
 }
 
-function toFilter(pattern: string, benches: readonly Bench[]): (name: string) => boolean {
+function toFilter(pattern: Values["only"], names: readonly string[]): (name: string) => boolean {
+  if (pattern === undefined) return () => true;
+  if (typeof pattern !== "string") throw new UsageError("--only requires a pattern.");
+
   const parts = pattern.split("*");
   const isWanted = (name: string): boolean => containsInOrder(name, parts);
-  if (benches.some((bench) => bench.kinds.some((kind) => isWanted(kind.bench)))) return isWanted;
-  const suggestion = closestMatch(pattern, namesAndParts(benches));
+  if (names.some(isWanted)) return isWanted;
+  const suggestion = closestMatch(pattern, namesAndParts(names));
   throw new UsageError(`No figure name contains ${pattern}. Did you mean ${suggestion}?`);
 }
 
@@ -246,10 +251,18 @@ function toCommit(name: string): string {
   throw new UsageError(`This checkout has no commit ${name}. Check the name, or run git fetch.`);
 }
 
-function peerCommand({ with: commit, quick }: Values, rest: readonly string[]): Command {
+function peerCommand({ with: commit, quick, only }: Values, rest: readonly string[]): Command {
   if (typeof commit === "boolean" || rest.length > 0)
     throw new UsageError("Usage: pnpm bench peer [--with COMMIT] [flags]");
-  return { kind: "peer", hash: commit === undefined ? undefined : toCommit(commit), isQuick: quick === true };
+  if (quick === true && only !== undefined)
+    throw new UsageError("--quick and --only both select the rows of peer. Pass only one of them.");
+
+  return {
+    kind: "peer",
+    hash: commit === undefined ? undefined : toCommit(commit),
+    isQuick: quick === true,
+    isWanted: toFilter(only, MEASURES),
+  };
 }
 
 function compareCommand(values: Values, rest: readonly string[]): Command {
@@ -289,9 +302,8 @@ function commandOf(
   if (first === "plot") return plotCommand(values, rest, parts);
   const all = pickBenches(suites, positionals);
   const benches = values.quick === true ? quickOf(all) : all;
-  const { only } = values;
-  if (only !== undefined && typeof only !== "string") throw new UsageError("--only requires a pattern.");
-  return { kind: "suites", benches, isWanted: only === undefined ? () => true : toFilter(only, benches) };
+  const names = benches.flatMap((bench) => bench.kinds.map((kind) => kind.bench));
+  return { kind: "suites", benches, isWanted: toFilter(values.only, names) };
 }
 
 function parse(args: readonly string[], suites: Suites, parts: readonly Part[]): Options {

@@ -29,6 +29,7 @@ export class CometDriver implements Driver {
   private readonly application: Application;
   private readonly clients: readonly { readonly rpc: HttpClient; readonly waits: HttpClient }[];
   private readonly accounts: readonly Account[];
+  private readonly killed = new Set<number>();
   private batches = NO_BATCH;
   private signed = 0;
   /** Includes every final transfer. */
@@ -53,6 +54,23 @@ export class CometDriver implements Driver {
     if (others.some((it) => it !== balances))
       throw new Error(`The validators of ${this.application.name} have different balances.`);
     return JSON.parse(balances);
+  }
+
+  /** Later reads omit this validator. */
+  noteKilled(node: number): void {
+    this.killed.add(node);
+  }
+
+  async readProposer(): Promise<number> {
+    return Number(await this.getFromFirst("/proposer"));
+  }
+
+  async readFailedRounds(): Promise<number> {
+    return Math.max(...(await this.getFromAll("/failed-rounds")).map(Number));
+  }
+
+  readTimeouts(): Promise<string> {
+    return this.getFromFirst("/timeouts");
   }
 
   prepareBatch(numbers: readonly number[], turn: number): Send {
@@ -113,7 +131,15 @@ export class CometDriver implements Driver {
     this.finalHeight = Math.max(this.finalHeight, Number(height));
   }
 
+  private get running(): readonly HttpClient[] {
+    return this.clients.filter((_, node) => !this.killed.has(node)).map((it) => it.waits);
+  }
+
+  private getFromFirst(path: string): Promise<string> {
+    return get(atTurn(this.running, 0), path);
+  }
+
   private getFromAll(path: string): Promise<readonly string[]> {
-    return Promise.all(this.clients.map(({ waits }) => get(waits, path)));
+    return Promise.all(this.running.map((it) => get(it, path)));
   }
 }

@@ -55,7 +55,7 @@ function initNetwork(program: string, flags: readonly string[], senders: number)
   return signers.map((signer, at) => ({ signer, address: must(addresses[at], "an address") }));
 }
 
-function build({ name, directory }: Application): string {
+export function buildPeer({ name, directory }: Application): void {
   if (spawnSync("go", ["version"]).status !== 0)
     throw new Error(`Go is needed to build ${name}. Install it from https://go.dev/dl and add it to PATH.`);
   if (process.platform !== "linux") throw new Error("This benchmark reads /proc. Run it on Linux.");
@@ -65,11 +65,11 @@ function build({ name, directory }: Application): string {
   execFileSync("go", ["build", "-buildvcs=false", "-tags=pebbledb", "-o", program, `./${directory}`], {
     cwd: SOURCES,
   });
-  return program;
 }
 
-export function buildPeer(application: Application, { senders, nodes: length }: NetworkSize): System {
-  const program = build(application);
+/** Call `buildPeer` first. */
+export function peerOf(application: Application, { senders, nodes: length }: NetworkSize): System {
+  const program = join(PROGRAMS, application.directory);
   return {
     name: application.name,
     async withNetwork(proxy, measure) {
@@ -88,8 +88,20 @@ export function buildPeer(application: Application, { senders, nodes: length }: 
         for (const node of nodes)
           validators.push(await startValidator(program, [...flags, `-index=${node}`]));
         await driver.ready();
-        const pids = validators.map((it) => it.pid);
-        return await measure({ driver, pids, readBalances: () => driver.readBalances() });
+
+        return await measure({
+          driver,
+          pids: validators.map((it) => it.pid),
+          p2pPorts: nodes.map((it) => portOf(it) + P2P_PORT_OFFSET),
+          readBalances: () => driver.readBalances(),
+          readLeader: () => driver.readProposer(),
+          readTimeouts: () => driver.readTimeouts(),
+          viewChanges: () => driver.readFailedRounds(),
+          async kill(node) {
+            driver.noteKilled(node);
+            await must(validators[node], "a validator").stop();
+          },
+        });
       } finally {
         await Promise.all(validators.map((it) => it.stop()));
         removeDirectory(home);

@@ -4,15 +4,19 @@ import { DelayProxy } from "../net/delay.ts";
 import { Method, type Sizes, startCpuMeter } from "../net/method.ts";
 import { processUsageOf } from "../net/node-figures.ts";
 import { type Accounts, withBalanceCheck } from "./balances.ts";
-import type { Run } from "./report.ts";
+import type { FaultTarget } from "./pause.ts";
+import { type IsWanted, MEASURES, type Measure, PAUSES, type Run } from "./report.ts";
 
 /** In each direction. */
 const DELAY_MS = 20;
 const US_PER_SECOND = 1e6;
+const PROXY_MEASURES: readonly Measure[] = ["delayed", "clientWithProxy"];
+const DIRECT_MEASURES = MEASURES.filter((it) => ![...PROXY_MEASURES, ...PAUSES].includes(it));
 
-interface Network extends Accounts {
+export interface Network extends Accounts, FaultTarget {
   readonly pids: readonly number[];
-  readonly viewChanges?: () => Promise<number>;
+  /** The timeouts that the running validators use, as text for the report. */
+  readTimeouts(): Promise<string>;
 }
 
 export interface NetworkSize {
@@ -23,7 +27,10 @@ export interface NetworkSize {
 export interface System {
   readonly name: string;
   /** Starts the validators, measures them and stops them. */
-  withNetwork(proxy: DelayProxy | undefined, measure: (network: Network) => Promise<Run>): Promise<Run>;
+  withNetwork<Result>(
+    proxy: DelayProxy | undefined,
+    measure: (network: Network) => Promise<Result>,
+  ): Promise<Result>;
 }
 
 async function measurePeak({ pids }: Network, method: Method, { transfers }: Sizes): Promise<Run> {
@@ -57,7 +64,7 @@ async function measureDirect(network: Network, sizes: Sizes): Promise<Run> {
     rest: quantile(rest.ms, 0.5),
     proof: quantile(proof.ms, 0.5),
     ...(sdk && { sdk: quantile(sdk.ms, 0.5), clientWithSdk: sdk.clientPercent }),
-    ...(viewChanges && { viewChanges: await viewChanges() }),
+    viewChanges: await viewChanges(),
   };
 }
 
@@ -70,10 +77,12 @@ async function measureDelayed({ driver }: Network, sizes: Sizes, proxy: DelayPro
 }
 
 /** The proxy costs CPU time even without a delay, so it gets a network of its own. */
-export async function runSystem(system: System, sizes: Sizes): Promise<Run> {
+export async function runSystem(system: System, sizes: Sizes, isWanted: IsWanted): Promise<Run> {
   const run: System["withNetwork"] = (through, measure) =>
     system.withNetwork(through, (it) => withBalanceCheck(it, measure));
-  const direct = await run(undefined, (it) => measureDirect(it, sizes));
+  const direct = DIRECT_MEASURES.some(isWanted) ? await run(undefined, (it) => measureDirect(it, sizes)) : {};
+  if (!PROXY_MEASURES.some(isWanted)) return direct;
+
   const proxy = new DelayProxy();
   try {
     return { ...direct, ...(await run(proxy, (it) => measureDelayed(it, sizes, proxy))) };
@@ -85,7 +94,7 @@ export async function runSystem(system: System, sizes: Sizes): Promise<Run> {
 export function runPeak(system: System, sizes: Sizes): Promise<Run> {
   const measure = async (network: Network): Promise<Run> => ({
     ...(await measurePeak(network, new Method(network.driver, sizes), sizes)),
-    ...(network.viewChanges && { viewChanges: await network.viewChanges() }),
+    viewChanges: await network.viewChanges(),
   });
   return system.withNetwork(undefined, (it) => withBalanceCheck(it, measure));
 }

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { parseResponse } from "../../bench/net/http-client.ts";
 import { type Driver, FULL_SIZES, preparePeak, TINY_SIZES } from "../../bench/net/method.ts";
+import { parseOptions } from "../../bench/options.ts";
 import { type Accounts, payeeOf, withBalanceCheck } from "../../bench/peer/balances.ts";
-import { reportOf } from "../../bench/peer/report.ts";
+import { MEASURES, reportOf } from "../../bench/peer/report.ts";
 
 test.each([
   ["a length", "Content-Length: 12\r\n\r\n0\r\n\r\nabcdefg"],
@@ -31,13 +32,42 @@ test("the peak load is signed in advance, and sent once with a fixed number outs
 });
 
 test("the report has medians, ranges and ratios, and leaves a missing measure empty", () => {
-  const report = reportOf([
+  const columns = [
     { name: "Touchmark", runs: [90, 10, 20].map((rate) => ({ rate, sdk: 5 })) },
     { name: "CometBFT", runs: [{ rate: 40 }] },
     { name: "Before", runs: [{ rate: 10, sdk: 20 }] },
-  ]);
+  ];
+  const report = reportOf(columns, () => true);
   expect(report).toContain("| 20 (10 to 90) | 40 (40 to 40) | 10 (10 to 10) | 0.50 | 2.00 |");
   expect(report).toContain("SDK, ms | 5 (5 to 5) |  | 20 (20 to 20) |  | 0.25 |");
+});
+
+test("the report has only the selected rows, and states each system's timeouts", () => {
+  const columns = [
+    { name: "Touchmark", runs: [{ rate: 5, "pause.leader": 100 }], timeouts: "1 s." },
+    { name: "CometBFT", runs: [{ rate: 5, "pause.leader": 400 }], timeouts: "3 s." },
+  ];
+  const [, , ...lines] = reportOf(columns, (it) => it !== "rate").split(/\n+/);
+
+  expect(lines).toEqual([
+    expect.stringContaining("leader is killed, ms | 100 (100 to 100) | 400 (400 to 400) | 0.25 |"),
+    "Timeouts of Touchmark: 1 s.",
+    "Timeouts of CometBFT: 3 s.",
+  ]);
+});
+
+function selectionOf(...flags: readonly string[]): readonly string[] | string {
+  const options = parseOptions(["peer", ...flags], new Map(), []);
+  if ("problem" in options) return options.problem;
+  return options.command.kind === "peer" ? MEASURES.filter(options.command.isWanted) : [];
+}
+
+test("--only selects rows of bench peer by name", () => {
+  expect(selectionOf()).toEqual(MEASURES);
+  expect(selectionOf("--only", "pause")).toEqual(["pause.leader", "pause.partition"]);
+  expect(selectionOf("--only", "leader")).toEqual(["pause.leader"]);
+  expect(selectionOf("--only", "pauze")).toContain("Did you mean pause?");
+  expect(selectionOf("--only", "pause", "--quick")).toContain("Pass only one of them.");
 });
 
 /** Reports every transfer as final, but executes transfer n `timesOf(n)` times. */

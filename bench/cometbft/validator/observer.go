@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+	"github.com/cometbft/cometbft/consensus"
 	cmtjson "github.com/cometbft/cometbft/libs/json"
 	"github.com/cometbft/cometbft/node"
+	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/types"
 )
 
@@ -32,6 +35,7 @@ type observer struct {
 	progress  *sync.Cond // Guards the fields below.
 	decided   int64
 	committed int64
+	failed    int32       // Rounds that decided no block.
 	batches   map[int]int // Committed transfers by batch number.
 	results   map[int64]types.ABCIResults
 }
@@ -59,7 +63,10 @@ func (o *observer) waitUntil(condition func() bool) int64 {
 
 func (o *observer) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (*abci.ResponseFinalizeBlock, error) {
 	// CometBFT stores a block with its signatures before it executes the block.
-	o.update(func() { o.decided = r.Height })
+	o.update(func() {
+		o.decided = r.Height
+		o.failed += r.DecidedLastCommit.Round
+	})
 	o.state.Lock()
 	defer o.state.Unlock()
 	response, err := o.App.FinalizeBlock(ctx, r)
@@ -128,6 +135,23 @@ func (o *observer) handler(n *node.Node) http.Handler {
 			return
 		}
 		fmt.Fprintf(w, "[%s,%s]", Must(cmtjson.Marshal(results)), Must(cmtjson.Marshal(Must(rpc.Commit(nil, &next)))))
+	})
+	mux.HandleFunc("/proposer", func(w http.ResponseWriter, _ *http.Request) {
+		proposer := rpc.ConsensusState.(*consensus.State).GetRoundState().Validators.GetProposer()
+		fmt.Fprint(w, slices.IndexFunc(n.GenesisDoc().Validators, func(it types.GenesisValidator) bool {
+			return it.PubKey.Equals(proposer.PubKey)
+		}))
+	})
+	mux.HandleFunc("/failed-rounds", func(w http.ResponseWriter, _ *http.Request) {
+		o.progress.L.Lock()
+		defer o.progress.L.Unlock()
+		fmt.Fprint(w, o.failed)
+	})
+	mux.HandleFunc("/timeouts", func(w http.ResponseWriter, _ *http.Request) {
+		c, link := n.Config().Consensus, p2p.MConnConfig(n.Config().P2P)
+		fmt.Fprintf(w, "timeout_propose %v, timeout_prevote %v, timeout_precommit %v, timeout_commit %v. ",
+			c.TimeoutPropose, c.TimeoutPrevote, c.TimeoutPrecommit, c.TimeoutCommit)
+		fmt.Fprintf(w, "It pings a peer every %v, and waits %v for the reply.", link.PingInterval, link.PongTimeout)
 	})
 	mux.HandleFunc("/balances", func(w http.ResponseWriter, _ *http.Request) {
 		o.state.Lock()

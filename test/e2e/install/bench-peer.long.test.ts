@@ -16,4 +16,8 @@ test.skipIf(!hasGo)("bench peer --with measures the working tree, both peers and
     "CPU time",
   ])
     expect(out).toMatch(new RegExp(`^\\| ${row}[^|]+(\\| \\d[^|]+){7}\\|`, "m"));
+
+  // The Cosmos SDK's cells are empty.
+  expect(out.match(/^\| Longest pause[^|]+\| \d[^|]+\| {2}\| \d[^|]+\| \d/gm)).toHaveLength(2);
+  expect(out).toContain("Timeouts of Bare CometBFT: timeout_propose 3s");
 });
