@@ -8,6 +8,8 @@ import { SteadyStream } from "./steady-stream.ts";
 const ROTATION_MS_MAX = 3_000;
 const LEADER_POLL_MS = 5;
 const LEADER_ATTEMPTS_MAX = 5;
+/** One rotation reaches the killed proposer, and CometBFT reports the failed round a block later. */
+const ROTATIONS_MAX = 2;
 
 export interface PauseTimes {
   /** The load before the fault. */
@@ -40,7 +42,7 @@ export interface FaultTarget {
   viewChanges(): Promise<number>;
 }
 
-/** Injects a fault, and returns the time from which pauses count. */
+/** Injects a fault, and waits until the backlog is final. Returns the time from which pauses count. */
 type Fault = (stream: SteadyStream) => Promise<number>;
 
 async function measurePause(target: FaultTarget, times: PauseTimes, fault: Fault): Promise<number> {
@@ -50,7 +52,6 @@ async function measurePause(target: FaultTarget, times: PauseTimes, fault: Fault
     await stream.untilCaughtUp();
 
     const from = await fault(stream);
-    await stream.untilCaughtUp();
     await until(performance.now() + times.observeMs);
 
     stream.stop();
@@ -82,21 +83,27 @@ async function drainLeader(target: FaultTarget, stream: SteadyStream): Promise<n
   throw new Error(`The leader changed ${LEADER_ATTEMPTS_MAX} times before the kill. Use an idle host.`);
 }
 
+/** A proposer that dies just after its proposal is missed only at its next turn. */
+async function untilLeaderFails(target: FaultTarget, stream: SteadyStream, changesBefore: number): Promise<void> {
+  const blocksMax = ROTATIONS_MAX * target.p2pPorts.length;
+  for (let block = 0; block < blocksMax; block++) {
+    await stream.untilCaughtUp();
+    if ((await target.viewChanges()) > changesBefore) return;
+  }
+  throw new Error("No view or round failed after the kill, so the killed validator was not the leader.");
+}
+
 /** Returns the longest pause in milliseconds after the kill. The leader stays down. */
-export async function pauseAfterKill(target: FaultTarget, times: PauseTimes): Promise<number> {
-  let changesBefore = 0;
-  const pauseMs = await measurePause(target, times, async (stream) => {
-    changesBefore = await target.viewChanges();
+export function pauseAfterKill(target: FaultTarget, times: PauseTimes): Promise<number> {
+  return measurePause(target, times, async (stream) => {
+    const changesBefore = await target.viewChanges();
     const leader = await drainLeader(target, stream);
 
     const killedAt = performance.now();
     await target.kill(leader);
+    await untilLeaderFails(target, stream, changesBefore);
     return killedAt;
   });
-
-  if ((await target.viewChanges()) === changesBefore)
-    throw new Error("No view or round failed after the kill, so the killed validator was not the leader.");
-  return pauseMs;
 }
 
 /** Returns the longest pause in milliseconds after the partition has healed. */
@@ -117,6 +124,8 @@ export function pauseAfterPartition(
     const completed = stream.countCompleted(startedAt, healedAt);
     if (completed > 0)
       throw new Error(`${completed} transfers became final during the partition, so it left a quorum.`);
+
+    await stream.untilCaughtUp();
     return healedAt;
   });
 }

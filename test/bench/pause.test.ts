@@ -101,6 +101,14 @@ test("a longer pause after the first recovery is reported", async () => {
   expect(pauseMs).toBeLessThanOrEqual(410);
 });
 
+test("if the leader proposed just before the kill, the load continues until its next turn", async () => {
+  const chain = new FakeChain();
+  chain.onKill = () => setTimeout(() => chain.replaceLeaderAfter(200), 35);
+
+  const pauseMs = await finish(pauseAfterKill(chain, { ...TIMES, observeMs: 0 }));
+  expect(pauseMs).toBeGreaterThanOrEqual(200);
+});
+
 test("a kill that causes no view change fails the benchmark", async () => {
   const measurement = finish(pauseAfterKill(new FakeChain(), TIMES));
   await expect(measurement).rejects.toThrow("the killed validator was not the leader");
