@@ -24,7 +24,7 @@ export interface PauseTimes {
 
 export const FULL_TIMES: PauseTimes = {
   warmUpMs: 4_000,
-  observeMs: 3_000,
+  observeMs: 2_000,
   waitMsMax: 120_000,
   partitionsMs: [10_000, 15_000, 5_000],
 };
@@ -84,7 +84,11 @@ async function drainLeader(target: FaultTarget, stream: SteadyStream): Promise<n
 }
 
 /** A proposer that dies just after its proposal is missed only at its next turn. */
-async function untilLeaderFails(target: FaultTarget, stream: SteadyStream, changesBefore: number): Promise<void> {
+async function untilLeaderFails(
+  target: FaultTarget,
+  stream: SteadyStream,
+  changesBefore: number,
+): Promise<void> {
   const blocksMax = ROTATIONS_MAX * target.p2pPorts.length;
   for (let block = 0; block < blocksMax; block++) {
     await stream.untilCaughtUp();
