@@ -1,26 +1,29 @@
 /** `node pause-process.ts REQUEST` runs in the namespace that `pause-sandbox.ts` creates, and prints the result. */
+import { execFile, execFileSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
+import { promisify } from "node:util";
 import { assert } from "@touchmark/core";
-import { type Repair, shell } from "../../test/chaos/links.ts";
 import { atTurn } from "../figure.ts";
 import { PARTIES } from "../net/load.ts";
 import { withBalanceCheck } from "./balances.ts";
-import { pauseAfterKill, pauseAfterPartition } from "./pause.ts";
+import { type Heal, pauseAfterKill, pauseAfterPartition } from "./pause.ts";
 import type { PauseRequest, PauseResult } from "./pause-sandbox.ts";
 import type { Network } from "./run.ts";
 import { systemOf } from "./systems.ts";
 
 const TABLE = "inet partition";
 
+async function nft(command: string): Promise<string> {
+  return (await promisify(execFile)("nft", [command])).stdout;
+}
+
 /** Drops packets where they arrive, because a drop on the way out would be reported to the sender. */
-async function dropPackets(ports: readonly number[]): Promise<Repair> {
+async function dropPackets(ports: readonly number[]): Promise<Heal> {
   const rules = ["sport", "dport"].map((end) => `tcp ${end} { ${ports.join(", ")} } counter drop;`);
-  await shell(
-    `nft 'table ${TABLE} { chain input { type filter hook input priority 0; ${rules.join(" ")} }; }'`,
-  );
+  await nft(`table ${TABLE} { chain input { type filter hook input priority 0; ${rules.join(" ")} }; }`);
 
   return async () => {
-    const counters = await shell(`nft list table ${TABLE}`, `nft delete table ${TABLE}`);
+    const counters = await nft(`list table ${TABLE}; delete table ${TABLE}`);
     return /counter packets [1-9]/.test(counters);
   };
 }
@@ -38,7 +41,7 @@ assert(
   Object.keys(networkInterfaces()).length === 0,
   "pause-process.ts changes the firewall, so it must run in its own namespace: use pnpm bench peer",
 );
-await shell("ip link set lo up");
+execFileSync("ip", ["link", "set", "lo", "up"]);
 
 const request: PauseRequest = JSON.parse(process.argv[2] ?? "");
 const system = systemOf(request.system, { nodes: request.nodes, senders: PARTIES });

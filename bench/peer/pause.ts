@@ -1,5 +1,4 @@
 /** Measures how long a system finalizes no transfer after a fault. Every system gets the same faults. */
-import type { Repair } from "../../test/chaos/links.ts";
 import type { Driver } from "../net/method.ts";
 import { until } from "../until.ts";
 import { SteadyStream } from "./steady-stream.ts";
@@ -41,6 +40,9 @@ export interface FaultTarget {
   /** The view changes or failed rounds so far. */
   viewChanges(): Promise<number>;
 }
+
+/** Ends a partition. Resolves to whether the partition dropped a packet. */
+export type Heal = () => Promise<boolean>;
 
 /** Injects a fault, and waits until the backlog is final. Returns the time from which pauses count. */
 type Fault = (stream: SteadyStream) => Promise<number>;
@@ -114,7 +116,7 @@ export function pauseAfterKill(target: FaultTarget, times: PauseTimes): Promise<
 export function pauseAfterPartition(
   target: FaultTarget,
   times: PauseTimes,
-  partition: { readonly ms: number; start(ports: readonly number[]): Promise<Repair> },
+  partition: { readonly ms: number; start(ports: readonly number[]): Promise<Heal> },
 ): Promise<number> {
   return measurePause(target, times, async (stream) => {
     const heal = await partition.start(target.p2pPorts);
