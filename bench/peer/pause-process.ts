@@ -23,7 +23,8 @@ async function dropPackets(ports: readonly number[]): Promise<Heal> {
   await nft(`table ${TABLE} { chain input { type filter hook input priority 0; ${rules.join(" ")} }; }`);
 
   return async () => {
-    const counters = await nft(`list table ${TABLE}; delete table ${TABLE}`);
+    const counters = await nft(`list table ${TABLE}`);
+    await nft(`delete table ${TABLE}`);
     return /counter packets [1-9]/.test(counters);
   };
 }
