@@ -6,7 +6,7 @@ import type { FaultRecord } from "./history.ts";
 import type { Host } from "./host.ts";
 import { delayPackets, losePackets, partition, type Repair } from "./links.ts";
 import type { Network } from "./network.ts";
-import { describeFault, type Fault, mustMakeProgress, type Round } from "./plan.ts";
+import { describeFault, type Fault, faultNeedsRestart, mustMakeProgress, outageNeedsRestart, type Round } from "./plan.ts";
 import { Procedures } from "./procedures.ts";
 
 type TimedFault = Extract<Fault, { readonly durationMs: number }>;
@@ -26,8 +26,9 @@ export class Faults {
   async runRound(round: Round): Promise<void> {
     const { network, clients } = this;
     const { faults } = round;
-    await this.setOutage(round.down);
+    await this.setOutage(round.down, outageNeedsRestart(round, this.down));
     const active = new Set(faults);
+    const unrecovered = new Set(faults);
     const lastEnd = { main: 0, channel: 0 };
     const run = async (fault: Fault) => {
       const { kind, chain } = fault;
@@ -43,7 +44,12 @@ export class Faults {
       const endedAt = Date.now();
       record.endedAt = endedAt;
       lastEnd[chain] = endedAt;
+      const overlapping = [...unrecovered];
       await clients.probe(chain);
+
+      unrecovered.delete(fault);
+      const ended = overlapping.filter((it) => !active.has(it));
+      record.needsRestart = faultNeedsRestart(round, chain, { active: [...active], ended });
       // Without a quorum, the chain may have had to wait for the end of an overlapping fault.
       record.recoveryMs = Date.now() - (mustMakeProgress(round, chain) ? endedAt : lastEnd[chain]);
       network.log(`${kind} ended, and a new block was final after ${record.recoveryMs} ms`);
@@ -55,7 +61,7 @@ export class Faults {
   }
 
   /** Kills these validators, and then restarts those of the previous outage. The chain must continue. */
-  async setOutage(down: readonly string[]): Promise<void> {
+  async setOutage(down: readonly string[], needsRestart = false): Promise<void> {
     const { network, down: returning } = this;
     if (down.length + returning.length === 0) return;
     this.down = down;
@@ -63,7 +69,7 @@ export class Faults {
       ...down.map((it) => `${it} goes down`),
       ...returning.map((it) => `${it} returns`),
     ].join(", ");
-    const record: FaultRecord = { kind: "outage", description, startedAt: Date.now() };
+    const record: FaultRecord = { kind: "outage", description, startedAt: Date.now(), needsRestart };
     network.history.faults.push(record);
     network.log(description);
     await Promise.all(down.map((it) => network.host(it).stop("SIGKILL")));

@@ -63,6 +63,8 @@ export interface FaultRecord {
   endedAt?: number;
   /** From the end of the fault until a new payment was proven final. Absent if that never happened. */
   recoveryMs?: number;
+  /** Whether no quorum existed without a node that had to start again during the recovery. */
+  needsRestart?: boolean;
 }
 
 export interface Block {

@@ -2,7 +2,9 @@ import { expect, test } from "vitest";
 import {
   FAULT_KINDS,
   type Fault,
+  faultNeedsRestart,
   mustMakeProgress,
+  outageNeedsRestart,
   type Plan,
   planOf,
   quorumSize,
@@ -128,4 +130,21 @@ test("a long plan stays within what the network must survive", () => {
       expect([4, 5, 6, 7]).toContain(validators.size);
     }
   }
+});
+
+test("a recovery needs a restart only if the other validators are no quorum", () => {
+  const timing = { chain: "main", afterMs: 0, durationMs: 1 } as const;
+  const kill: Fault = { ...timing, kind: "kill", nodes: ["v1"] };
+  const pause: Fault = { ...timing, kind: "pause", nodes: ["v2"] };
+  const round = { faults: [kill, pause], sets: { main: ["v1", "v2", "v3", "v4"], channel: [] }, down: [] };
+  const withOutage = { ...round, down: ["v4"] };
+
+  expect(faultNeedsRestart(round, "main", { active: [pause], ended: [kill] })).toBe(true);
+  expect(faultNeedsRestart(round, "main", { active: [], ended: [kill, pause] })).toBe(false);
+  expect(faultNeedsRestart(withOutage, "main", { active: [], ended: [kill, pause] })).toBe(true);
+  expect(faultNeedsRestart(withOutage, "main", { active: [], ended: [pause] })).toBe(false);
+
+  expect(outageNeedsRestart(withOutage, ["v3"])).toBe(true);
+  expect(outageNeedsRestart(withOutage, [])).toBe(false);
+  expect(outageNeedsRestart(round, ["v3"])).toBe(false);
 });

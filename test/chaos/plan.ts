@@ -100,6 +100,8 @@ const CLOCK_SHIFTS_MS = [5_000, 60_000, 3_600_000, 3_650 * 86_400_000].flatMap((
 const FREE_KIB = [0, 12_288];
 const NETWORK_KINDS: readonly TimedKind[] = ["partition", "loss", "delay"];
 const CRASH_KINDS: readonly TimedKind[] = ["kill", "power-cut", "checkpoint-cut"];
+/** When these faults end, their nodes start again, or reopen their services within the process. */
+const RESTART_KINDS: readonly Fault["kind"][] = [...CRASH_KINDS, "clock", "full-disk"];
 /** About as many syncs as a checkpoint takes, from its first flush to the truncation of the WAL. */
 const CUT_SYNC_MAX = 12;
 const SURVIVALS = [0, 0.5, 0.9];
@@ -141,6 +143,21 @@ function margin({ sets, down, faults }: Round, chain: ChainName, active: readonl
 /** Whether the chain must make progress while these faults of the round are active. */
 export function mustMakeProgress(round: Round, chain: ChainName, active = round.faults): boolean {
   return margin(round, chain, active) >= 0;
+}
+
+/** Whether the chain has no quorum during the `active` faults until a node of the `ended` ones has restarted. */
+export function faultNeedsRestart(
+  round: Round,
+  chain: ChainName,
+  { active, ended }: Readonly<Record<"active" | "ended", readonly Fault[]>>,
+): boolean {
+  const restarting = ended.filter((it) => it.chain === chain && RESTART_KINDS.includes(it.kind));
+  return restarting.length > 0 && !mustMakeProgress(round, chain, [...active, ...restarting]);
+}
+
+/** Whether the round's outage leaves no quorum until one of the `returning` validators has restarted. */
+export function outageNeedsRestart({ sets, down }: Round, returning: readonly string[]): boolean {
+  return down.length + returning.length > toleratedFaults(sets.main.length);
 }
 
 class Planner {

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { describeFault, describeSplit, FAULT_KINDS, mustMakeProgress, type Plan } from "./plan.ts";
 import type { SeedResult } from "./sandbox.ts";
 
-const RECOVERY_TARGET_MS = 10_000;
+const RECOVERY_TARGET_MS = 5_000;
 const VIOLATIONS_SHOWN_MAX = 10;
 /** Enough for an uncaught error with its cause, and the events before it. */
 const LOG_LINES_SHOWN = 50;
@@ -20,12 +20,22 @@ interface Summary {
   readonly passed: number;
   readonly failed: number;
   readonly recovery: Recovery;
+  /** The faults whose quorum needed a restarted node, and all others. */
+  readonly withRestart: Recovery;
+  readonly withoutRestart: Recovery;
   readonly coverage: Readonly<Record<string, Recovery>>;
 }
 
 function recoveryOf(faults: SeedResult["faults"]): Recovery {
   const times = faults.flatMap((it) => it.recoveryMs ?? []).toSorted((a, b) => a - b);
   return { count: times.length, medianMs: times[Math.floor(times.length / 2)], worstMs: times.at(-1) };
+}
+
+function recoveriesOf(faults: SeedResult["faults"]): Pick<Summary, "withRestart" | "withoutRestart"> {
+  return {
+    withRestart: recoveryOf(faults.filter((it) => it.needsRestart === true)),
+    withoutRestart: recoveryOf(faults.filter((it) => it.needsRestart !== true)),
+  };
 }
 
 export function summarise(results: readonly SeedResult[]): Summary {
@@ -38,6 +48,7 @@ export function summarise(results: readonly SeedResult[]): Summary {
     passed: results.length - failed,
     failed,
     recovery: recoveryOf(faults),
+    ...recoveriesOf(faults),
     coverage: Object.fromEntries(coverage),
   };
 }
@@ -103,25 +114,51 @@ export function resultText(
   ].join("\n");
 }
 
+const WORST_COLUMNS = ["Worst without restart", "Worst with restart"];
+
+function worstCells(faults: SeedResult["faults"]): readonly string[] {
+  const { withoutRestart, withRestart } = recoveriesOf(faults);
+  return [seconds(withoutRestart.worstMs), seconds(withRestart.worstMs)];
+}
+
+function seedTable(results: readonly SeedResult[]): string {
+  const rows = results.map(({ seed, violations, validators, work, seconds: duration, faults }) => [
+    seed,
+    violations.length === 0 ? "passed" : "FAILED",
+    validators,
+    work.payments,
+    `${duration} s`,
+    ...worstCells(faults),
+    faults.map((it) => it.kind).join(" "),
+  ]);
+  return table([["Seed", "Result", "Validators", "Payments", "Time", ...WORST_COLUMNS, "Faults"], ...rows]);
+}
+
+function faultTable(faults: SeedResult["faults"]): string {
+  const rows = FAULT_KINDS.map((kind) => {
+    const ofKind = faults.filter((it) => it.kind === kind);
+    const { count, medianMs } = recoveryOf(ofKind);
+    return [kind, count, seconds(medianMs), ...worstCells(ofKind)];
+  });
+  return table([["Fault", "Runs", "Median recovery", ...WORST_COLUMNS], ...rows]);
+}
+
+function recoveryRow(name: string, { count, medianMs, worstMs }: Recovery): readonly (string | number)[] {
+  const isMissed = worstMs !== undefined && worstMs > RECOVERY_TARGET_MS;
+  return [name, count, seconds(medianMs), seconds(worstMs), isMissed ? "above the target" : ""];
+}
+
 export function summaryText(results: readonly SeedResult[]): string {
-  const { passed, failed, recovery, coverage } = summarise(results);
-  const seeds = results.map(({ seed, violations, validators, work, seconds: duration, faults }) => [
-    ...[seed, violations.length === 0 ? "passed" : "FAILED", validators, work.payments, `${duration} s`],
-    ...[seconds(recoveryOf(faults).worstMs), faults.map((it) => it.kind).join(" ")],
+  const { passed, failed, withRestart, withoutRestart } = summarise(results);
+  const faults = results.flatMap((it) => it.faults);
+  const details = results.length > 1 ? [seedTable(results), faultTable(faults)] : [];
+
+  const title = `From the end of a fault to the next final block (target: at most ${seconds(RECOVERY_TARGET_MS)})`;
+  const recoveries = table([
+    ["The quorum needs", "Faults", "Median", "Worst", ""],
+    recoveryRow("no restarted node", withoutRestart),
+    recoveryRow("a restarted node", withRestart),
   ]);
-  const kinds = Object.entries(coverage).map(([kind, it]) => [
-    kind,
-    it.count,
-    seconds(it.medianMs),
-    seconds(it.worstMs),
-  ]);
-  const tables = [
-    table([["Seed", "Result", "Validators", "Payments", "Time", "Worst recovery", "Faults"], ...seeds]),
-    table([["Fault", "Runs", "Median recovery", "Worst recovery"], ...kinds]),
-  ];
-  const times = `median ${seconds(recovery.medianMs)}, worst ${seconds(recovery.worstMs)}`;
-  return [
-    ...(results.length > 1 ? tables : []),
-    `From the end of a fault to the next final block: ${times} (target: under ${seconds(RECOVERY_TARGET_MS)})\n${passed} passed, ${failed} failed`,
-  ].join("\n\n");
+
+  return [...details, `${title}\n${recoveries}`, `${passed} passed, ${failed} failed`].join("\n\n");
 }

@@ -27,6 +27,7 @@ export async function splitAndRecover(network: Network, clients: Clients): Promi
   record.endedAt = endedAt;
 
   await clients.probe("main");
+  record.needsRestart = true;
   record.recoveryMs = Date.now() - endedAt;
   network.log(`split ended, and a new block was final after ${record.recoveryMs} ms`);
 }

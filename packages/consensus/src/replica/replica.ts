@@ -98,6 +98,10 @@ export class Replica implements StateMachine<Input, Effect> {
     return { version: settings.version, params };
   }
 
+  needsBlock(): boolean {
+    return this.incarnation.needsBlock;
+  }
+
   *completeChunks(): Iterable<WalChunk> {
     const { open, state } = this.incarnation;
     for (const chunk of open.engine.completeChunks) {
@@ -249,6 +253,13 @@ export class Incarnation implements StateMachine<Input, Effect> {
     const hasChanged = this.handle(input);
     if ((hasChanged || this.isDue) && !this.state.halted && this.successor === undefined) this.advance();
     return this.state.out.take();
+  }
+
+  /** Reads the view timer, because `hasPendingWork` can change the pacemaker and so must run within a step. */
+  get needsBlock(): boolean {
+    const { viewActive, delivered, finalHeight } = this.state;
+    const hasWork = this.pacemaker.deadlineAt !== undefined || this.sightings.hasUnordered;
+    return hasWork || !viewActive || delivered.height > finalHeight;
   }
 
   private measureLateness(wakeAt: Nanos): void {

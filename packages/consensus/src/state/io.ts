@@ -80,6 +80,8 @@ export interface StateMachine<I, E> {
   completeChunks?(): Iterable<WalChunk>;
   /** For monitoring. Called only after the first step. */
   leadership?(): { readonly view: View; readonly leader: ValidatorKey };
+  /** Whether the replica waits for a block. The host then replaces silent connections sooner. */
+  needsBlock?(): boolean;
   /** E-11: the version and the parameters of the current epoch. */
   inForce?(): { readonly version: number; readonly params: Params };
 }

@@ -11,6 +11,26 @@ function kindsSent(node: SmallNode, since: bigint): readonly string[] {
 }
 
 describe("an idle network", () => {
+  test("a replica needs a block from its first sighting until finality, also if it is cut off", () => {
+    const cluster = new SmallCluster(4);
+    const needsBlock = () => cluster.nodes.map((it) => it.replica.needsBlock());
+    cluster.run(T0 + 2_000n * MS);
+    expect(needsBlock()).toEqual([false, false, false, false]);
+
+    cluster.drops = (from, to) => from !== to;
+    cluster.submit(cluster.now + MS, "a", 1);
+    cluster.run(T0 + 5_000n * MS);
+    expect(cluster.at(1).replica.needsBlock()).toBe(true);
+
+    cluster.drops = (from, to, message) => from !== to && ["final", "finality"].includes(message.kind);
+    cluster.run(T0 + 15_000n * MS);
+    expect(needsBlock()).toEqual([true, true, true, true]);
+
+    cluster.drops = () => false;
+    cluster.run(T0 + 25_000n * MS);
+    expect(needsBlock()).toEqual([false, false, false, false]);
+  });
+
   test("P-6 a replica that missed the last height catches up although no work is pending", () => {
     const cluster = new SmallCluster(4);
     const late = cluster.at(3);

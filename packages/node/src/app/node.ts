@@ -586,6 +586,7 @@ export class TouchmarkNode {
       keyChanges: () => this.membership.keyChanges,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),
+      isNeeded: (key) => this.protocol.loop.needsPeer(key),
       onRejection: ({ code, by, address, detail }) =>
         this.log.warn("connection rejected", {
           code,

@@ -182,6 +182,13 @@ export class ConsensusLoop {
     return this.running ? this.replica.inForce?.() : undefined;
   }
 
+  /** N-620: whether the peer is a validator and a block is needed. A replica that does not say always needs one. */
+  needsPeer(key: PeerKey): boolean {
+    const { current, hasLane } = this.committees;
+    const areBothValidators = hasLane && current.indexOf(key) !== undefined;
+    return this.running && areBothValidators && (this.replica.needsBlock?.() ?? true);
+  }
+
   start(recovered: LoopStart): void {
     this.running = true;
     this.executedHeight = recovered.stateHeight;

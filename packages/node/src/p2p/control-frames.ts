@@ -5,7 +5,7 @@
 import type { Connection, MessageStream } from "@libp2p/interface";
 import { KEEP_ALIVE_MS } from "./keep-alive.ts";
 
-/** Per keep-alive interval. A correct peer sends one ping, and resets only the requests that time out. */
+/** Per keep-alive interval. A correct peer sends a few pings, and resets only the requests that time out. */
 const CONTROL_FRAMES_MAX = 256;
 /** Anyone can open connections, and each new one has its own limit. */
 const UNAUTHENTICATED_CONTROL_FRAMES_MAX = 16;
@@ -36,7 +36,7 @@ function isFramingMuxer(muxer: object): muxer is FramingMuxer {
 const authenticated = new WeakSet<object>();
 const flooded = new WeakSet<object>();
 
-function muxerOf(connection: Connection): object {
+export function muxerOf(connection: Connection): object {
   return "muxer" in connection && connection.muxer instanceof Object ? connection.muxer : connection;
 }
 

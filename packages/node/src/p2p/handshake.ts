@@ -110,9 +110,9 @@ export function abortConnection(connection: Connection, reason: string): void {
 }
 
 /**
- * Runs handshakes, and keeps one connection per pair of nodes. A node never starts a handshake while it is
- * connected, so a newer hello means that the peer has lost the connection, and the new connection replaces
- * it. If both sides start at once, the connection dialled by the node with the smaller key wins.
+ * Runs handshakes, and keeps one connection per pair of nodes. A node starts a handshake only if its connection
+ * is lost or silent (N-620), so a newer hello and its proof replace the old connection.
+ * If both sides start at once, the connection dialled by the node with the smaller key wins.
  */
 export class Handshaker {
   private readonly host: HandshakeHost;
@@ -275,6 +275,7 @@ export class Handshaker {
   }
 
   private mayConnect(peer: Peer, hello: Hello): boolean {
+    if (peer.connectsTooOften) return false;
     if (peer.outboundHandshake !== undefined && compareBytes(this.host.ownKey, peer.key) < 0) return false;
     const inbound = peer.inboundHandshake === undefined ? undefined : this.inbound.get(peer.inboundHandshake);
     return [peer.link?.session.hello, inbound?.hello].every(

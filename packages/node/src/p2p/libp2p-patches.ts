@@ -9,6 +9,7 @@
 import type { ConnectionProtector, MessageStream, Stream, StreamMuxerFactory } from "@libp2p/interface";
 import { limitControlFrames } from "./control-frames.ts";
 import { closeWhenStuck } from "./keep-alive.ts";
+import { detectSilence } from "./silence.ts";
 
 /** A message as noise passes it to the socket: length, ciphertext and tag. */
 interface MessageParts extends Iterable<Uint8Array> {
@@ -130,6 +131,7 @@ export function withMuxerPatches(createFactory: () => StreamMuxerFactory): () =>
       limitControlFrames(muxer, stream);
       // Only now, because a listener that is added before the multiplexer's would consume its data.
       closeWhenStuck(stream);
+      detectSilence(muxer, stream);
       return muxer;
     };
     return factory;

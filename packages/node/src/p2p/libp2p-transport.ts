@@ -32,6 +32,7 @@ import {
 import { createNode, type Libp2pNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
 import { Dialler, Link, Peer, type Session } from "./peer.ts";
 import { type Requester, Requests, requestProtocolOf } from "./requests.ts";
+import { SILENCE_CHECK_MS } from "./silence.ts";
 import {
   type ConnectionRejection,
   checkLimits,
@@ -68,6 +69,8 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly isBanned?: (key: PeerKey) => boolean;
   /** N-421: whether this key may connect as a follower without being passed to `admit`. */
   readonly isListed?: (key: PeerKey) => boolean;
+  /** N-620: whether this node needs the peer for a block now. */
+  readonly isNeeded?: (key: PeerKey) => boolean;
   /** N-65: how many other peers may connect as followers. Defaults to 0. */
   readonly followersMax?: number;
   readonly keyChanges?: HandshakeHost["keyChanges"];
@@ -112,6 +115,7 @@ export class Libp2pTransport implements Transport {
   private handlers: TransportHandlers | undefined;
   private handshaker: Handshaker | undefined;
   private requests: Requests | undefined;
+  private silenceTimer: NodeJS.Timeout | undefined;
   private isClosed = false;
 
   constructor(options: Libp2pTransportOptions) {
@@ -151,6 +155,11 @@ export class Libp2pTransport implements Transport {
   /** N-148: whether the peer must get no ledger data. */
   isSource(key: PeerKey): boolean {
     return this.byKey.get(bytesToKey(key))?.isSource === true;
+  }
+
+  /** Whether every address of the peer failed in the latest dial, and the peer has not connected since. */
+  isUnreachable(key: PeerKey): boolean {
+    return this.byKey.get(bytesToKey(key))?.isUnreachable === true;
   }
 
   /** N-532: resolves if a new connection to the address reaches the same node as the peer's connection. */
@@ -193,6 +202,7 @@ export class Libp2pTransport implements Transport {
     }
 
     for (const peer of this.byKey.values()) this.dialler.add(peer);
+    this.silenceTimer = setInterval(() => this.checkSilence(), SILENCE_CHECK_MS).unref();
   }
 
   admit(peers: readonly PeerAddress[]): void {
@@ -263,6 +273,7 @@ export class Libp2pTransport implements Transport {
     if (this.isClosed) return;
     this.isClosed = true;
     this.dialler.close();
+    clearInterval(this.silenceTimer);
     for (const timer of this.unauthenticated.values()) clearTimeout(timer);
     this.unauthenticated.clear();
     this.established.clear();
@@ -276,6 +287,15 @@ export class Libp2pTransport implements Transport {
     for (const { link } of peers) {
       // Consensus first, because frames are encrypted and sent in write order.
       for (const streamName of STREAM_NAMES) link?.session.streams[streamName].pump();
+    }
+  }
+
+  /** N-620: pings the needed peers that are quiet, and dials those that are silent or disconnected. */
+  private checkSilence(): void {
+    for (const peer of this.byKey.values()) {
+      const isNeeded = this.options.isNeeded?.(peer.key) === true;
+      peer.link?.silence.check(isNeeded);
+      if (isNeeded) this.dialler.dialEarly(peer);
     }
   }
 
@@ -372,14 +392,16 @@ export class Libp2pTransport implements Transport {
       if (connection === undefined) continue;
       wasReached = true;
       try {
-        // N-55: never start a handshake while a connection is established or about to be.
-        if (peer.link !== undefined || peer.inboundHandshake !== undefined) await closeGracefully(connection);
+        // N-620: an overloaded peer responds on the old connection first, which then stays.
+        if (!peer.needsConnection || peer.inboundHandshake !== undefined) await closeGracefully(connection);
         else await handshaker.initiate(peer, connection, AbortSignal.timeout(this.limits.handshakeMs));
         break;
       } catch (error) {
         abortConnection(connection, reasonOf(error));
       }
     }
+
+    peer.isUnreachable = !wasReached && peer.addresses.length > 0 && peer.link === undefined;
     return wasReached;
   }
 
@@ -454,10 +476,8 @@ export class Libp2pTransport implements Transport {
     this.established.set(connection, peer);
 
     const link = new Link(session, peer.queue, this.wire);
-    peer.link = link;
+    peer.connected(link);
     this.rejections.forget(peer.key);
-    peer.isReportedUnreachable = false;
-    peer.failure = undefined;
 
     this.handlers?.peerUp(peer.key);
     for (const streamName of STREAM_NAMES) this.open(peer, link, streamName);

@@ -5,6 +5,7 @@ import { bytesToKey, compareBytes } from "@touchmark/core";
 import type { FrameStream } from "./frame-stream.ts";
 import type { Hello } from "./hello.ts";
 import { FrameChunker, SendQueue } from "./send-queue.ts";
+import { type SilenceDetector, silenceDetectorOf } from "./silence.ts";
 import type { PeerStatus, StreamName, TransportLimits } from "./transport.ts";
 import { changesSince, type WireChange, type WireProtocol } from "./wire-versions.ts";
 
@@ -22,6 +23,7 @@ export class Link {
   /** N-1041: converts frames to and from the wire version of the session. */
   readonly wire: WireChange;
   readonly chunkers: Readonly<Record<StreamName, FrameChunker>>;
+  readonly silence: SilenceDetector;
   /** N-54: pending requests from the peer and to the peer. */
   requestsIn = 0;
   requestsOut = 0;
@@ -30,6 +32,7 @@ export class Link {
   constructor(session: Session, queue: SendQueue, protocol: WireProtocol) {
     this.session = session;
     this.wire = changesSince(protocol, session.wireVersion);
+    this.silence = silenceDetectorOf(session.connection);
     this.chunkers = {
       consensus: new FrameChunker(queue, "consensus"),
       content: new FrameChunker(queue, "content"),
@@ -59,6 +62,13 @@ export class Link {
   }
 }
 
+/**
+ * N-55: a peer may connect this often in `CONNECTION_PERIOD_MS`. Each connection costs two signatures and several
+ * requests, and resets the limits that apply per connection. The backoff keeps a correct peer below the limit.
+ */
+export const CONNECTIONS_PER_PERIOD_MAX = 10;
+export const CONNECTION_PERIOD_MS = 10_000;
+
 /** An admitted peer, connected or not, or a connected follower. */
 export class Peer {
   readonly key: PeerKey;
@@ -72,21 +82,44 @@ export class Peer {
   isReportedUnreachable = false;
   /** Why the latest dial failed: a rejection code and any detail, or a network error. */
   failure: string | undefined;
+  /** Whether every address failed in the latest dial, and the peer has not connected since. */
+  isUnreachable = false;
   addresses: readonly string[];
   link: Link | undefined;
   /** The connection on which this node has started a handshake that is still in progress. */
   outboundHandshake: Connection | undefined;
   /** The connection on which the peer has started a handshake that is still in progress. */
   inboundHandshake: Connection | undefined;
+  /** When the latest connections were established, oldest first. */
+  private connectedAt: readonly number[] = [];
 
   constructor(key: PeerKey, addresses: readonly string[], queueBytesMax: number) {
     this.key = key;
     this.addresses = addresses;
     this.queue = new SendQueue(queueBytesMax);
   }
+
+  /** N-620: a silent connection stays in use until another one replaces it. */
+  get needsConnection(): boolean {
+    return this.link === undefined || this.link.silence.isSilent;
+  }
+
+  get connectsTooOften(): boolean {
+    const periodStart = performance.now() - CONNECTION_PERIOD_MS;
+    return this.connectedAt.filter((it) => it > periodStart).length >= CONNECTIONS_PER_PERIOD_MAX;
+  }
+
+  connected(link: Link): void {
+    this.link = link;
+    this.connectedAt = [...this.connectedAt, performance.now()].slice(-CONNECTIONS_PER_PERIOD_MAX);
+
+    this.isUnreachable = false;
+    this.isReportedUnreachable = false;
+    this.failure = undefined;
+  }
 }
 
-/** The node with the larger key waits this many extra redial intervals, so that both rarely dial at once. */
+/** The node with the larger key waits this many extra redial intervals, so that both rarely redial at once. */
 const LARGER_KEY_DELAY = 4;
 /** A connection that lasted this long resets the backoff. */
 const STABLE_MS = 10_000;
@@ -96,9 +129,12 @@ const UNREACHABLE_DOUBLINGS_MAX = 3;
 interface Attempt {
   failures: number;
   timer: NodeJS.Timeout | undefined;
+  isDialling: boolean;
+  /** Whether the running backoff follows a failed handshake or a short connection, which a peer can cause at will. */
+  isBackoffRequired: boolean;
 }
 
-/** N-55: dials every admitted peer that is not connected, with exponential backoff. */
+/** N-55: dials every admitted peer that needs a connection, with exponential backoff. */
 export class Dialler {
   private readonly ownKey: PeerKey;
   private readonly limits: TransportLimits;
@@ -113,10 +149,17 @@ export class Dialler {
     this.connect = connect;
   }
 
-  /** Keeps dialling the peer until `forget`. */
+  /** Dials the peer at once, and keeps dialling it until `forget`. */
   add(peer: Peer): void {
-    this.attempts.set(bytesToKey(peer.key), { failures: 0, timer: undefined });
-    this.schedule(peer, 0);
+    const attempt = { failures: 0, timer: undefined, isDialling: false, isBackoffRequired: false };
+    this.attempts.set(bytesToKey(peer.key), attempt);
+    this.schedule(peer, attempt, 0);
+  }
+
+  /** N-620: dials a peer that needs a connection now, unless its backoff is required. */
+  dialEarly(peer: Peer): void {
+    const attempt = this.attempts.get(bytesToKey(peer.key));
+    if (attempt !== undefined && !attempt.isBackoffRequired) this.dial(peer, attempt);
   }
 
   forget(peer: Peer): void {
@@ -128,7 +171,10 @@ export class Dialler {
   disconnected(peer: Peer, ageMs: number): void {
     const attempt = this.attempts.get(bytesToKey(peer.key));
     if (attempt === undefined) return;
-    if (ageMs >= STABLE_MS) attempt.failures = 0;
+
+    const wasStable = ageMs >= STABLE_MS;
+    if (wasStable) attempt.failures = 0;
+    attempt.isBackoffRequired = !wasStable;
     this.backOff(peer, attempt);
   }
 
@@ -140,26 +186,36 @@ export class Dialler {
 
   private backOff(peer: Peer, attempt: Attempt): void {
     const { redialMs, redialMsMax } = this.limits;
-    this.schedule(peer, Math.min(redialMsMax, redialMs * 2 ** Math.min(attempt.failures, 16)));
+    const backoffMs = Math.min(redialMsMax, redialMs * 2 ** Math.min(attempt.failures, 16));
+    const extraMs = compareBytes(this.ownKey, peer.key) < 0 ? 0 : LARGER_KEY_DELAY * redialMs;
+
+    this.schedule(peer, attempt, backoffMs + extraMs);
     attempt.failures += 1;
   }
 
-  private schedule(peer: Peer, ms: number): void {
-    const attempt = this.attempts.get(bytesToKey(peer.key));
-    if (attempt === undefined || this.isClosed) return;
+  private schedule(peer: Peer, attempt: Attempt, ms: number): void {
+    if (this.isClosed) return;
     clearTimeout(attempt.timer);
-    const extraMs = compareBytes(this.ownKey, peer.key) < 0 ? 0 : LARGER_KEY_DELAY * this.limits.redialMs;
-    attempt.timer = setTimeout(() => this.dial(peer, attempt), ms + extraMs);
+    attempt.timer = setTimeout(() => {
+      attempt.isBackoffRequired = false;
+      this.dial(peer, attempt);
+    }, ms);
   }
 
   private dial(peer: Peer, attempt: Attempt): void {
-    if (peer.link !== undefined) return;
+    if (!peer.needsConnection || attempt.isDialling) return;
+
     const retry = (wasReached: boolean) => {
+      attempt.isDialling = false;
       // In the meantime, the peer may have been removed or may have dialled this node.
-      if (peer.link !== undefined || this.attempts.get(bytesToKey(peer.key)) !== attempt) return;
+      if (!peer.needsConnection || this.attempts.get(bytesToKey(peer.key)) !== attempt) return;
+
       if (!wasReached) attempt.failures = Math.min(attempt.failures, UNREACHABLE_DOUBLINGS_MAX);
+      attempt.isBackoffRequired = wasReached;
       this.backOff(peer, attempt);
     };
+
+    attempt.isDialling = true;
     this.connect(peer).then(retry, () => retry(true));
   }
 }

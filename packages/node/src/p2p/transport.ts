@@ -84,7 +84,7 @@ export type RejectionCode =
   | "OWN_KEY"
   | "HELLO_MALFORMED"
   | "HELLO_LATE"
-  /** Another connection to the same peer takes precedence. */
+  /** Another connection to the same peer takes precedence, or the peer connects too often. */
   | "DUPLICATE"
   /** The remote node sent a code of a later release. */
   | "UNKNOWN_REASON"

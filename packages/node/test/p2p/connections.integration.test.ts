@@ -6,6 +6,8 @@ import { compareBytes, Epoch, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { KeyChangeHandler } from "../../src/p2p/handshake.ts";
 import { KEEP_ALIVE_MS } from "../../src/p2p/keep-alive.ts";
+import { CONNECTION_PERIOD_MS, CONNECTIONS_PER_PERIOD_MAX } from "../../src/p2p/peer.ts";
+import { SILENCE_CHECK_MS, silenceDetectorOf } from "../../src/p2p/silence.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
 import { makeHello, makeProof, RawPeer, RawStream } from "./raw-peer.ts";
@@ -299,6 +301,105 @@ test("N-620 a connection stays open while data arrives, and closes after four si
     vi.advanceTimersByTime(KEEP_ALIVE_MS);
     return connection.status !== "open";
   });
+});
+
+/** Node `a` needs node `b`, and dials it through the proxy. The test decides when `a` checks for silence. */
+async function neededPeer() {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  closers.push(() => Promise.resolve(void vi.useRealTimers()));
+  const a = await started(1, { isNeeded: () => true });
+  const b = await started(2);
+  const proxy = await proxyTo(b);
+
+  b.transport.admit([{ key: keyOf(1), addresses: [] }]);
+  a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
+  await until(() => areConnected(a, b));
+
+  return { a, b, proxy, old: must(a.transport.connections[0], "a connection").connection };
+}
+
+test("N-620 a needed peer is redialled after 2.5 s of silence, and its old connection stays until then", async () => {
+  const { a, b, proxy, old } = await neededPeer();
+  proxy.freeze();
+  proxy.hold();
+  // Reads the data that has already passed the proxy.
+  await turns(2);
+
+  vi.advanceTimersByTime(2_500);
+  await expect.poll(() => proxy.connections).toBe(2);
+  expect(old.status).toBe("open");
+
+  proxy.release();
+  await until(() => old.status !== "open" && a.node.events.length === 3);
+  a.transport.send(keyOf(2), "consensus", Uint8Array.of(7));
+  await expect.poll(() => b.node.on("consensus")).toEqual([Uint8Array.of(7)]);
+});
+
+test("N-620 a slow peer keeps its connection if it responds to the ping before the new one is open", async () => {
+  const { a, b, proxy, old } = await neededPeer();
+  const silence = silenceDetectorOf(old);
+  proxy.hold();
+
+  // Both nodes run on this thread, so the peer cannot respond during these checks.
+  const writes = vi.spyOn(Socket.prototype, "write");
+  await until(() => {
+    writes.mockClear();
+    vi.advanceTimersByTime(5 * SILENCE_CHECK_MS);
+    return silence.isSilent;
+  });
+  const pings = writes.mock.calls.length;
+  writes.mockRestore();
+  expect(pings).toBe(1);
+
+  await until(() => !silence.isSilent && proxy.connections === 2);
+  proxy.release();
+  await until(() => proxy.connections === 1);
+  expect(old.status).toBe("open");
+  expect([a.node.events.length, b.node.events.length]).toEqual([1, 1]);
+});
+
+test("N-55 attack: a peer that keeps replacing its connection is refused, and keeps its last connection", async () => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  closers.push(() => Promise.resolve(void vi.useRealTimers()));
+  const node = await started(1);
+  const peer = await RawPeer.open(221);
+  closers.push(() => peer.close());
+  node.transport.admit([{ key: keyOf(2), addresses: [] }]);
+
+  let session = 0n;
+  const join = async () => {
+    const connection = await peer.dial(must(node.transport.addresses[0], "an address"));
+    const hello = makeHello(signerOf(2), peer.id, connection.remotePeer.toString(), { session: ++session });
+    const { response, remoteHello } = await peer.sendHandshake(connection, "consensus", hello);
+    if (response !== "hello") return response;
+
+    const proof = makeProof(signerOf(2), hello, remoteHello);
+    return (await peer.sendHandshake(connection, "content", proof)).response;
+  };
+
+  for (let i = 0; i < CONNECTIONS_PER_PERIOD_MAX; i++) expect(await join()).toBe("proof");
+  expect(await join()).toBe("DUPLICATE");
+  expect(node.transport.peers).toHaveLength(1);
+
+  vi.advanceTimersByTime(CONNECTION_PERIOD_MS);
+  expect(await join()).toBe("proof");
+});
+
+test("N-64 a peer counts as unreachable from a failed dial until it connects", async () => {
+  const [a, b] = [await started(1), await started(2)];
+  const proxy = await proxyTo(b);
+  proxy.cut();
+  b.transport.admit([{ key: keyOf(1), addresses: [] }]);
+  a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
+  expect(a.transport.isUnreachable(keyOf(2))).toBe(false);
+
+  await until(() => a.transport.isUnreachable(keyOf(2)));
+  // A peer without a known address may still dial this node.
+  expect(b.transport.isUnreachable(keyOf(1))).toBe(false);
+
+  proxy.heal();
+  await until(() => areConnected(a, b));
+  expect(a.transport.isUnreachable(keyOf(2))).toBe(false);
 });
 
 test("N-64 a listener fetches set changes from a dialler with an unknown key, and can then admit it", async () => {

@@ -34,6 +34,11 @@ export class TcpProxy {
     return `/ip4/127.0.0.1/tcp/${this.port}`;
   }
 
+  /** The open connections, including those that wait for `release`. */
+  get connections(): number {
+    return this.pairs.size + (this.delayed?.length ?? 0);
+  }
+
   cut(): void {
     this.isCut = true;
     for (const { near, far } of this.pairs) {

@@ -57,6 +57,7 @@ await runNodeMain({
     let isLeader = false;
     return {
       leadership: () => replica.leadership(),
+      needsBlock: () => replica.needsBlock(),
       inForce: () => replica.inForce(),
       step(input) {
         if (input.kind === "message") {

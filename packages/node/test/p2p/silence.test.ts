@@ -1,0 +1,49 @@
+import { expect, test, vi } from "vitest";
+import { SilenceDetector } from "../../src/p2p/silence.ts";
+
+function quietConnection() {
+  const ping = vi.fn(() => Promise.resolve());
+  const connection = new EventTarget();
+  const detector = new SilenceDetector({ ping }, connection);
+
+  const check = (times: number, isNeeded: boolean) => {
+    for (let i = 0; i < times; i++) detector.check(isNeeded);
+  };
+  return { ping, detector, check, receive: () => connection.dispatchEvent(new Event("message")) };
+}
+
+test("N-620 a peer that is not needed is neither pinged nor silent", () => {
+  const { ping, detector, check } = quietConnection();
+
+  check(20, false);
+
+  expect(ping).not.toHaveBeenCalled();
+  expect(detector.isSilent).toBe(false);
+});
+
+test("N-620 a needed peer that keeps sending is not pinged", () => {
+  const { ping, check, receive } = quietConnection();
+
+  for (let i = 0; i < 20; i++) {
+    receive();
+    check(1, true);
+  }
+
+  expect(ping).not.toHaveBeenCalled();
+});
+
+test("N-620 a peer that was quiet while it was not needed has three checks to respond", () => {
+  const { ping, detector, check, receive } = quietConnection();
+  check(20, false);
+
+  check(1, true);
+  expect(ping).toHaveBeenCalledOnce();
+
+  check(2, false);
+  expect(detector.isSilent).toBe(false);
+  check(1, true);
+  expect(detector.isSilent).toBe(true);
+
+  receive();
+  expect(detector.isSilent).toBe(false);
+});
