@@ -6,7 +6,14 @@ import type { FaultRecord } from "./history.ts";
 import type { Host } from "./host.ts";
 import { delayPackets, losePackets, partition, type Repair } from "./links.ts";
 import type { Network } from "./network.ts";
-import { describeFault, type Fault, faultNeedsRestart, mustMakeProgress, outageNeedsRestart, type Round } from "./plan.ts";
+import {
+  describeFault,
+  type Fault,
+  faultNeedsRestart,
+  mustMakeProgress,
+  outageNeedsRestart,
+  type Round,
+} from "./plan.ts";
 import { Procedures } from "./procedures.ts";
 
 type TimedFault = Extract<Fault, { readonly durationMs: number }>;

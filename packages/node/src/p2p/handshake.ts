@@ -275,7 +275,7 @@ export class Handshaker {
   }
 
   private mayConnect(peer: Peer, hello: Hello): boolean {
-    if (peer.connectsTooOften) return false;
+    if (peer.recentConnections.length >= this.host.limits.connectionsPerPeerAndPeriod) return false;
     if (peer.outboundHandshake !== undefined && compareBytes(this.host.ownKey, peer.key) < 0) return false;
     const inbound = peer.inboundHandshake === undefined ? undefined : this.inbound.get(peer.inboundHandshake);
     return [peer.link?.session.hello, inbound?.hello].every(

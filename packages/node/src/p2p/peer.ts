@@ -62,11 +62,7 @@ export class Link {
   }
 }
 
-/**
- * N-55: a peer may connect this often in `CONNECTION_PERIOD_MS`. Each connection costs two signatures and several
- * requests, and resets the limits that apply per connection. The backoff keeps a correct peer below the limit.
- */
-export const CONNECTIONS_PER_PERIOD_MAX = 10;
+/** N-55: the period of the limit `connectionsPerPeerAndPeriod`. */
 export const CONNECTION_PERIOD_MS = 10_000;
 
 /** An admitted peer, connected or not, or a connected follower. */
@@ -90,7 +86,6 @@ export class Peer {
   outboundHandshake: Connection | undefined;
   /** The connection on which the peer has started a handshake that is still in progress. */
   inboundHandshake: Connection | undefined;
-  /** When the latest connections were established, oldest first. */
   private connectedAt: readonly number[] = [];
 
   constructor(key: PeerKey, addresses: readonly string[], queueBytesMax: number) {
@@ -104,14 +99,15 @@ export class Peer {
     return this.link === undefined || this.link.silence.isSilent;
   }
 
-  get connectsTooOften(): boolean {
+  /** When the connections of the last `CONNECTION_PERIOD_MS` were established. */
+  get recentConnections(): readonly number[] {
     const periodStart = performance.now() - CONNECTION_PERIOD_MS;
-    return this.connectedAt.filter((it) => it > periodStart).length >= CONNECTIONS_PER_PERIOD_MAX;
+    return this.connectedAt.filter((it) => it > periodStart);
   }
 
   connected(link: Link): void {
     this.link = link;
-    this.connectedAt = [...this.connectedAt, performance.now()].slice(-CONNECTIONS_PER_PERIOD_MAX);
+    this.connectedAt = [...this.recentConnections, performance.now()];
 
     this.isUnreachable = false;
     this.isReportedUnreachable = false;

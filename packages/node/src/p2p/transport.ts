@@ -143,6 +143,11 @@ export interface TransportLimits {
   /** Maximum connections that have not completed the handshake. */
   readonly unauthenticatedMax: number;
   readonly connectionsPerHostAndSecond: number;
+  /**
+   * N-55: how often a peer may connect in 10 s. Each connection costs two signatures and several requests, and
+   * resets the limits that apply per connection.
+   */
+  readonly connectionsPerPeerAndPeriod: number;
   readonly dialMs: number;
   /** Initial and maximum redial backoff. */
   readonly redialMs: number;
@@ -163,6 +168,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
   connectionsMax: 128,
   unauthenticatedMax: 32,
   connectionsPerHostAndSecond: 50,
+  connectionsPerPeerAndPeriod: 10,
   dialMs: 5_000,
   redialMs: 250,
   redialMsMax: 10_000,

@@ -4,6 +4,7 @@
  * Handlers start in the order in which the calls were sent. A synchronous handler responds before the next message is
  * handled, so its response keeps its place among the notifications that the same thread sends.
  */
+import { flushCompileCache } from "node:module";
 import { parentPort, type Transferable, Worker } from "node:worker_threads";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
 import { markLoaded, trackLoading, waitForChildOf } from "./child-loading.ts";
@@ -154,6 +155,8 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     if (port === parentPort) {
       setImmediate(() => {
         markLoaded();
+        // Node would save the compiled code only when the thread exits, and so never before a kill.
+        flushCompileCache();
         this.post(LOADED);
       });
     }

@@ -6,7 +6,7 @@ import { compareBytes, Epoch, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { KeyChangeHandler } from "../../src/p2p/handshake.ts";
 import { KEEP_ALIVE_MS } from "../../src/p2p/keep-alive.ts";
-import { CONNECTION_PERIOD_MS, CONNECTIONS_PER_PERIOD_MAX } from "../../src/p2p/peer.ts";
+import { CONNECTION_PERIOD_MS } from "../../src/p2p/peer.ts";
 import { SILENCE_CHECK_MS, silenceDetectorOf } from "../../src/p2p/silence.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
@@ -361,7 +361,7 @@ test("N-620 a slow peer keeps its connection if it responds to the ping before t
 test("N-55 attack: a peer that keeps replacing its connection is refused, and keeps its last connection", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   closers.push(() => Promise.resolve(void vi.useRealTimers()));
-  const node = await started(1);
+  const node = await started(1, { limits: { connectionsPerPeerAndPeriod: 3 } });
   const peer = await RawPeer.open(221);
   closers.push(() => peer.close());
   node.transport.admit([{ key: keyOf(2), addresses: [] }]);
@@ -377,7 +377,7 @@ test("N-55 attack: a peer that keeps replacing its connection is refused, and ke
     return (await peer.sendHandshake(connection, "content", proof)).response;
   };
 
-  for (let i = 0; i < CONNECTIONS_PER_PERIOD_MAX; i++) expect(await join()).toBe("proof");
+  for (let i = 0; i < 3; i++) expect(await join()).toBe("proof");
   expect(await join()).toBe("DUPLICATE");
   expect(node.transport.peers).toHaveLength(1);
 

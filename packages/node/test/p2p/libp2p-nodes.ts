@@ -29,7 +29,8 @@ export function makeNode(n: number, options: Partial<Libp2pTransportOptions> = {
     requests: ["echo"],
     onRejection: (notice) => rejections.push(notice),
     ...options,
-    limits: { redialMs: 20, ...options.limits },
+    // Tests reconnect far more often than real nodes do.
+    limits: { redialMs: 20, connectionsPerPeerAndPeriod: 1_000, ...options.limits },
   });
   return { node: new TestNode(keyOf(n), transport), transport, rejections };
 }

@@ -1,4 +1,6 @@
-import { MessageChannel } from "node:worker_threads";
+import { once } from "node:events";
+import { readdirSync } from "node:fs";
+import { MessageChannel, Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
 import { NodeError } from "../../src/runtime/errors.ts";
 import {
@@ -9,6 +11,7 @@ import {
   Transfer,
   WorkerRpc,
 } from "../../src/runtime/worker-rpc.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 
 interface Server {
   echo(bytes: Uint8Array): Uint8Array;
@@ -131,4 +134,18 @@ test("N-411 combined calls share one message each way, and a slow or failed call
   expect([await Promise.all(others), messages]).toEqual([["a", "failed", "b"], 2]);
   slow.resolve("done");
   expect(await first).toBe("done");
+});
+
+test("a worker saves its compiled code once it has loaded, so that a restart after a kill can use it", async () => {
+  const cache = temporaryDirectory();
+  const worker = new Worker(new URL("./loading-worker.ts", import.meta.url), {
+    workerData: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)),
+    env: { NODE_COMPILE_CACHE: cache },
+    execArgv: [],
+  });
+  onTestFinished(() => stopWorker(worker));
+  await once(worker, "message");
+
+  const entries = readdirSync(cache, { recursive: true, withFileTypes: true });
+  expect(entries.filter((it) => it.isFile())).not.toEqual([]);
 });

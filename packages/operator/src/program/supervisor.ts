@@ -1,5 +1,6 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
 
+import { flushCompileCache } from "node:module";
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
@@ -115,6 +116,8 @@ export class Supervisor {
         previous: this.node,
         startServices: (node) => startServices(node, host, this.reloader),
       });
+      // Node would save the compiled code only when the process exits, and so never before a kill.
+      flushCompileCache();
       this.isResuming = false;
       host.setPaused(false);
       // A signal may have arrived during startup.
