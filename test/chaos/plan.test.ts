@@ -133,15 +133,14 @@ test("a long plan stays within what the network must survive", () => {
 });
 
 test("a recovery needs a restart only if the other validators are no quorum", () => {
-  const timing = { chain: "main", afterMs: 0, durationMs: 1 } as const;
-  const kill: Fault = { ...timing, kind: "kill", nodes: ["v1"] };
-  const pause: Fault = { ...timing, kind: "pause", nodes: ["v2"] };
-  const round = { faults: [kill, pause], sets: { main: ["v1", "v2", "v3", "v4"], channel: [] }, down: [] };
+  const crash = kill("v1");
+  const pause: Fault = { ...MAIN, kind: "pause", nodes: ["v2"], durationMs: 1 };
+  const round = { faults: [crash, pause], sets: { main: ["v1", "v2", "v3", "v4"], channel: [] }, down: [] };
   const withOutage = { ...round, down: ["v4"] };
 
-  expect(faultNeedsRestart(round, "main", { active: [pause], ended: [kill] })).toBe(true);
-  expect(faultNeedsRestart(round, "main", { active: [], ended: [kill, pause] })).toBe(false);
-  expect(faultNeedsRestart(withOutage, "main", { active: [], ended: [kill, pause] })).toBe(true);
+  expect(faultNeedsRestart(round, "main", { active: [pause], ended: [crash] })).toBe(true);
+  expect(faultNeedsRestart(round, "main", { active: [], ended: [crash, pause] })).toBe(false);
+  expect(faultNeedsRestart(withOutage, "main", { active: [], ended: [crash, pause] })).toBe(true);
   expect(faultNeedsRestart(withOutage, "main", { active: [], ended: [pause] })).toBe(false);
 
   expect(outageNeedsRestart(withOutage, ["v3"])).toBe(true);

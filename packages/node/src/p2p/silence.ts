@@ -18,18 +18,19 @@ function isPingingMuxer(muxer: object): muxer is PingingMuxer {
   return "ping" in muxer && typeof muxer.ping === "function";
 }
 
-/** Any data counts as a response to a ping, because an overloaded peer's response waits in a long queue. */
+/** Any data prevents silence, because an overloaded peer's response to a ping waits in a long queue. */
 export class SilenceDetector {
   private readonly muxer: object;
   private hasNewData = true;
-  /** The checks since the ping. Undefined if data has arrived after it. */
+  /** The checks since the ping. Undefined if no response is awaited. */
   private unansweredChecks: number | undefined;
 
   constructor(muxer: object, connection: EventTarget) {
     this.muxer = muxer;
     connection.addEventListener("message", () => {
       this.hasNewData = true;
-      this.unansweredChecks = undefined;
+      // Each direction recovers separately, so only the ping's response shows that a silent connection works.
+      if (!this.isSilent) this.unansweredChecks = undefined;
     });
   }
 
@@ -46,9 +47,14 @@ export class SilenceDetector {
   }
 
   private ping(): void {
+    if (!isPingingMuxer(this.muxer)) return;
+    const stopWaiting = () => {
+      this.unansweredChecks = undefined;
+    };
+
     this.unansweredChecks = 0;
-    // Fails only if the connection is closing.
-    if (isPingingMuxer(this.muxer)) this.muxer.ping().catch(() => undefined);
+    // The ping fails only if the connection is closing.
+    this.muxer.ping().then(stopWaiting, stopWaiting);
   }
 }
 

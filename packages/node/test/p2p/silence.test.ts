@@ -2,14 +2,15 @@ import { expect, test, vi } from "vitest";
 import { SilenceDetector } from "../../src/p2p/silence.ts";
 
 function quietConnection() {
-  const ping = vi.fn(() => Promise.resolve());
+  const pong = Promise.withResolvers<void>();
+  const ping = vi.fn(() => pong.promise);
   const connection = new EventTarget();
   const detector = new SilenceDetector({ ping }, connection);
 
   const check = (times: number, isNeeded: boolean) => {
     for (let i = 0; i < times; i++) detector.check(isNeeded);
   };
-  return { ping, detector, check, receive: () => connection.dispatchEvent(new Event("message")) };
+  return { ping, pong, detector, check, receive: () => connection.dispatchEvent(new Event("message")) };
 }
 
 test("N-620 a peer that is not needed is neither pinged nor silent", () => {
@@ -33,7 +34,7 @@ test("N-620 a needed peer that keeps sending is not pinged", () => {
 });
 
 test("N-620 a peer that was quiet while it was not needed has three checks to respond", () => {
-  const { ping, detector, check, receive } = quietConnection();
+  const { ping, detector, check } = quietConnection();
   check(20, false);
 
   check(1, true);
@@ -43,7 +44,26 @@ test("N-620 a peer that was quiet while it was not needed has three checks to re
   expect(detector.isSilent).toBe(false);
   check(1, true);
   expect(detector.isSilent).toBe(true);
+});
+
+test("N-620 any data that arrives in time counts as a response to the ping", () => {
+  const { detector, check, receive } = quietConnection();
+  check(4, true);
 
   receive();
+  check(4, true);
+
+  expect(detector.isSilent).toBe(false);
+});
+
+test("N-620 a silent connection works again only once the ping has its response", async () => {
+  const { pong, detector, check, receive } = quietConnection();
+  check(5, true);
+
+  receive();
+  expect(detector.isSilent).toBe(true);
+
+  pong.resolve();
+  await pong.promise;
   expect(detector.isSilent).toBe(false);
 });
