@@ -5,10 +5,16 @@
 import type { Connection, MessageStream } from "@libp2p/interface";
 import { must } from "@touchmark/core";
 import { muxerOf } from "./control-frames.ts";
+import { KEEP_ALIVE_MS } from "./keep-alive.ts";
 
 export const SILENCE_CHECK_MS = 500;
 /** Checks are counted instead of time, so that this node does not blame a peer for its own stall. */
 const UNANSWERED_CHECKS_MAX = 3;
+/**
+ * The checks without data before a ping. An idle connection has a keep-alive ping pending by then, which yamux
+ * shares. Its silence is therefore known at no cost by the time that a block is needed.
+ */
+const QUIET_CHECKS = { needed: 1, idle: KEEP_ALIVE_MS / SILENCE_CHECK_MS };
 
 interface PingingMuxer {
   ping(): Promise<unknown>;
@@ -21,14 +27,15 @@ function isPingingMuxer(muxer: object): muxer is PingingMuxer {
 /** Any data prevents silence, because an overloaded peer's response to a ping waits in a long queue. */
 export class SilenceDetector {
   private readonly muxer: object;
-  private hasNewData = true;
+  /** The checks since data last arrived. */
+  private quietChecks = 0;
   /** The checks since the ping. Undefined if no response is awaited. */
   private unansweredChecks: number | undefined;
 
   constructor(muxer: object, connection: EventTarget) {
     this.muxer = muxer;
     connection.addEventListener("message", () => {
-      this.hasNewData = true;
+      this.quietChecks = 0;
       // Each direction recovers separately, so only the ping's response shows that a silent connection works.
       if (!this.isSilent) this.unansweredChecks = undefined;
     });
@@ -38,12 +45,13 @@ export class SilenceDetector {
     return (this.unansweredChecks ?? 0) >= UNANSWERED_CHECKS_MAX;
   }
 
-  /** Call every `SILENCE_CHECK_MS`. Pings a needed peer that has sent nothing since the previous call. */
+  /** Call every `SILENCE_CHECK_MS`. */
   check(isNeeded: boolean): void {
-    if (this.unansweredChecks !== undefined) this.unansweredChecks++;
-    else if (isNeeded && !this.hasNewData) this.ping();
+    const isPingDue = this.quietChecks >= (isNeeded ? QUIET_CHECKS.needed : QUIET_CHECKS.idle);
+    this.quietChecks++;
 
-    this.hasNewData = false;
+    if (this.unansweredChecks !== undefined) this.unansweredChecks++;
+    else if (isPingDue) this.ping();
   }
 
   private ping(): void {

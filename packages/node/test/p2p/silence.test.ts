@@ -13,13 +13,15 @@ function quietConnection() {
   return { ping, pong, detector, check, receive: () => connection.dispatchEvent(new Event("message")) };
 }
 
-test("N-620 a peer that is not needed is neither pinged nor silent", () => {
+test("N-620 a peer that is not needed is pinged only after a keep-alive interval without data", () => {
   const { ping, detector, check } = quietConnection();
 
-  check(20, false);
-
+  check(8, false);
   expect(ping).not.toHaveBeenCalled();
-  expect(detector.isSilent).toBe(false);
+
+  check(4, false);
+  expect(ping).toHaveBeenCalledOnce();
+  expect(detector.isSilent).toBe(true);
 });
 
 test("N-620 a needed peer that keeps sending is not pinged", () => {
@@ -35,7 +37,7 @@ test("N-620 a needed peer that keeps sending is not pinged", () => {
 
 test("N-620 a peer that was quiet while it was not needed has three checks to respond", () => {
   const { ping, detector, check } = quietConnection();
-  check(20, false);
+  check(6, false);
 
   check(1, true);
   expect(ping).toHaveBeenCalledOnce();

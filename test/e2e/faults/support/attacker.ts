@@ -6,7 +6,8 @@ import { framed, makeHello, RawPeer, type RawStream } from "../../../../packages
 
 const bundle = list(binary(1, 65_536), 0, 512);
 const PAUSE_MS = 5;
-const ATTEMPTS_MAX = 100;
+/** The retries must outlast the 10 s in which the victim limits reconnections (N-55). */
+const ATTEMPTS_MAX = 200;
 const RETRY_DELAY_MS = 100;
 const DISCONNECT_TIMEOUT_MS = 60_000;
 /** A stream that accepts no data for this long is considered throttled by its reader. */
