@@ -99,7 +99,7 @@ export class Replica implements StateMachine<Input, Effect> {
   }
 
   needsBlock(): boolean {
-    return this.incarnation.needsBlock;
+    return this.incarnation.isBlockNeeded;
   }
 
   *completeChunks(): Iterable<WalChunk> {
@@ -256,7 +256,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
   }
 
   /** Reads the view timer, because `hasPendingWork` can change the pacemaker and so must run within a step. */
-  get needsBlock(): boolean {
+  get isBlockNeeded(): boolean {
     const { viewActive, delivered, finalHeight } = this.state;
     const hasWork = this.pacemaker.deadlineAt !== undefined || this.sightings.hasUnordered;
     return hasWork || !viewActive || delivered.height > finalHeight;
