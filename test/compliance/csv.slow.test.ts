@@ -121,7 +121,9 @@ test("every command that lists or prints a table accepts --csv", () => {
   );
   // These print for commands that are declared in other files, or show what the user must confirm.
   expect(undeclared).toEqual([
+    "chain/block-transactions.ts",
     "chain/list-csv.ts",
+    "chain/tx-report.ts",
     "load/report.ts",
     "session/invocation.ts",
     "setup/review.ts",

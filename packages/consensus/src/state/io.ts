@@ -117,6 +117,8 @@ export interface StateMachine<I, E> {
   leadership?(): { readonly view: View; readonly leader: ValidatorKey };
   /** For monitoring. Called only after the first step, and must change no state. */
   diagnose?(): Diagnosis;
+  /** Whether the replica waits for a block. The host then replaces silent connections sooner. */
+  needsBlock?(): boolean;
   /** E-11: the version and the parameters of the current epoch. */
   inForce?(): { readonly version: number; readonly params: Params };
 }

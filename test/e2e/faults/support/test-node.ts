@@ -58,6 +58,7 @@ await runNodeMain({
     return {
       leadership: () => replica.leadership(),
       diagnose: () => replica.diagnose(),
+      needsBlock: () => replica.needsBlock(),
       inForce: () => replica.inForce(),
       step(input) {
         if (input.kind === "message") {
