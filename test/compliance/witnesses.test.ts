@@ -135,7 +135,6 @@ test.each([
     },
     request: (peer) => Promise.resolve(encodeLaneResponse(peer === SENDER ? falseSeq : realSeq)),
     isUp: () => true,
-    isUnreachable: () => false,
     gracePeriod: () => Promise.resolve(),
   });
   for (const key of keys) {

@@ -199,7 +199,6 @@ export class Membership {
       followChanges: (peer) => this.followChanges(peer),
       request: (peer, name, timeoutMs) => transport.request(peer, name, new Uint8Array(0), timeoutMs),
       isUp,
-      isUnreachable: (peer) => transport.isUnreachable(peer),
     });
   }
 

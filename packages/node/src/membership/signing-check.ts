@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Committee, PeerKey } from "@touchmark/consensus";
-import { bytesToKey, decode, encode, equalBytes, integer, isRejection } from "@touchmark/core";
+import { bytesToKey, decode, encode, integer, isRejection } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 
 /** N-64: the request that asks a peer for the latest batch that it has from this node's lane. */
@@ -31,8 +31,6 @@ export interface SigningCheckOptions {
   request(peer: PeerKey, name: string, timeoutMs: number): Promise<Uint8Array>;
   /** Whether the peer is connected, so that a retry can succeed. */
   isUp(peer: PeerKey): boolean;
-  /** Whether this node has dialled every address of the peer without success. */
-  isUnreachable(peer: PeerKey): boolean;
   /** Overrides the wait for the validators beyond a quorum. */
   gracePeriod?(): Promise<void>;
 }
@@ -100,13 +98,6 @@ export class SigningCheck {
     return this.options.committee().indexOf(key) !== undefined;
   }
 
-  /** The grace period gives a first dial time to succeed, so it does not apply once that dial has failed. */
-  private isAwaited(validator: PeerKey): boolean {
-    const { ownKey, isUnreachable } = this.options;
-    const hasReported = equalBytes(validator, ownKey) || this.reported.has(bytesToKey(validator));
-    return !hasReported && !isUnreachable(validator);
-  }
-
   private evaluate(): void {
     if (!this.isDone && this.options.isCommitteeConfirmed()) this.decide();
   }
@@ -117,7 +108,7 @@ export class SigningCheck {
     const numbers = committee.keys.flatMap((it) => this.reported.get(bytesToKey(it)) ?? []);
     if (this.isValidator(ownKey)) numbers.push(ownSeq);
     const higher = numbers.filter((it) => it > ownSeq);
-    const hasWaited = this.grace === "over" || !committee.keys.some((it) => this.isAwaited(it));
+    const hasWaited = this.grace === "over" || numbers.length === committee.keys.length;
     if (higher.length > committee.f) {
       this.isDone = true;
       const detail = `other validators know ${Math.min(...higher)} batches of this node's lane, but its WAL has only ${ownSeq}`;

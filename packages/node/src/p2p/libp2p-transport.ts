@@ -157,11 +157,6 @@ export class Libp2pTransport implements Transport {
     return this.byKey.get(bytesToKey(key))?.isSource === true;
   }
 
-  /** Whether every address of the peer failed in the latest dial, and the peer has not connected since. */
-  isUnreachable(key: PeerKey): boolean {
-    return this.byKey.get(bytesToKey(key))?.isUnreachable === true;
-  }
-
   /** N-532: resolves if a new connection to the address reaches the same node as the peer's connection. */
   async probe(key: PeerKey, address: string): Promise<void> {
     const expected = this.byKey.get(bytesToKey(key))?.link?.session.connection.remotePeer;
@@ -400,8 +395,6 @@ export class Libp2pTransport implements Transport {
         abortConnection(connection, reasonOf(error));
       }
     }
-
-    peer.isUnreachable = !wasReached && peer.addresses.length > 0 && peer.link === undefined;
     return wasReached;
   }
 

@@ -78,8 +78,6 @@ export class Peer {
   isReportedUnreachable = false;
   /** Why the latest dial failed: a rejection code and any detail, or a network error. */
   failure: string | undefined;
-  /** Whether every address failed in the latest dial, and the peer has not connected since. */
-  isUnreachable = false;
   addresses: readonly string[];
   link: Link | undefined;
   /** The connection on which this node has started a handshake that is still in progress. */
@@ -109,7 +107,6 @@ export class Peer {
     this.link = link;
     this.connectedAt = [...this.recentConnections, performance.now()];
 
-    this.isUnreachable = false;
     this.isReportedUnreachable = false;
     this.failure = undefined;
   }

@@ -6,15 +6,14 @@ import { keyOf } from "../p2p/nodes.ts";
 
 /** Runs the check for node 1, whose WAL has seven batches of its lane. The responses are from node 2 onwards. */
 async function outcomeOf(
-  responses: readonly (number | "silent" | "unreachable" | "nonsense")[],
+  responses: readonly (number | "silent" | "nonsense")[],
   known: readonly number[] = [1, 2, 3, 4],
   proven = known,
   gracePeriod = Promise.resolve(),
 ) {
   let validators = known;
   const byPeer = new Map(responses.map((it, i) => [bytesToKey(keyOf(i + 2)), it]));
-  const isUnreachable = (peer: PeerKey) => byPeer.get(bytesToKey(peer)) === "unreachable";
-  const isUp = (peer: PeerKey) => byPeer.get(bytesToKey(peer)) !== "silent" && !isUnreachable(peer);
+  const isUp = (peer: PeerKey) => byPeer.get(bytesToKey(peer)) !== "silent";
   const check = new SigningCheck({
     ownSeq: 7,
     ownKey: keyOf(1),
@@ -25,7 +24,6 @@ async function outcomeOf(
       return Promise.resolve();
     },
     isUp,
-    isUnreachable,
     gracePeriod: () => gracePeriod,
     request: (peer) => {
       const response = byPeer.get(bytesToKey(peer));
@@ -80,12 +78,4 @@ test("N-64 the first responses cannot end the check before the other validators 
   const [set, endless] = [[1, 2, 3, 4], new Promise<void>(() => undefined)];
   expect(await outcomeOf([7, 7, "silent"], set, set, endless)).toBe("waits");
   expect(await outcomeOf([7, 7, 7], set, set, endless)).toBe("signs");
-});
-
-test("N-64 a validator whose addresses have all failed is not awaited, but a quorum is still needed", async () => {
-  const set = [1, 2, 3, 4];
-  const endless = new Promise<void>(() => undefined);
-
-  expect(await outcomeOf([7, 7, "unreachable"], set, set, endless)).toBe("signs");
-  expect(await outcomeOf([7, "unreachable", "unreachable"], set, set, endless)).toBe("waits");
 });
