@@ -22,7 +22,7 @@ interface DiagnosisContext {
   readonly clocks: PeerClocks;
   readonly instances: Instances;
   readonly open: Pick<OpenChain, "find">;
-  readonly sightings: Pick<Sightings, "dueSoon">;
+  readonly sightings: Pick<Sightings, "dueSoon" | "hasUnordered">;
   readonly backoff: Pick<Backoff, "viewTimeout">;
   readonly complaints: Pick<Complaints, "isComplaining" | "own">;
   readonly views: Pick<ViewChanger, "hasLeft" | "hasRequested" | "quorumHasLeft">;
@@ -132,10 +132,14 @@ function waitForProposal(context: DiagnosisContext, instance: Instance | undefin
   return { phase: "proposal", missing: [state.leaderKey], rejection: proposal?.rejection };
 }
 
-/** A lane advances for an idle block only if peers' clocks confirm that it is due, so correct lanes lag too. */
-function waitForPings({ state, clocks }: DiagnosisContext): Wait | undefined {
+/**
+ * The lanes cannot show who is absent while only this replica has a transaction, or while an idle block is due.
+ * Correct lanes lag then too, because they advance only for a transaction or once peers' clocks confirm the time.
+ */
+function waitForPings({ state, clocks, sightings }: DiagnosisContext): Wait | undefined {
   const { committee, delivered, now, params } = state;
-  if (now < delivered.horizon + params.idleInterval) return undefined;
+  const isIdleBlockDue = now >= delivered.horizon + params.idleInterval;
+  if (!isIdleBlockDue && !sightings.hasUnordered) return undefined;
 
   const missing = committee.keys.filter((key) => !state.isSelf(key) && !clocks.hasFreshSample(key, now));
   return committee.n - missing.length < committee.quorum ? { phase: "pings", missing } : undefined;

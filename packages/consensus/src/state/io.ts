@@ -72,7 +72,7 @@ export type Input = { readonly now: Nanos } & (
 export type Phase =
   /** No block is needed, as far as this replica can tell. */
   | "idle"
-  /** S-7: an idle block is due, and too few validators answer pings. */
+  /** S-7: a block is needed, and too few validators answer pings. */
   | "pings"
   /** C-2: too few lanes have advanced for any leader to propose. */
   | "lanes"

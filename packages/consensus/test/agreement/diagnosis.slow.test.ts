@@ -71,6 +71,16 @@ test("an idle chain without a quorum names the silent validators once its next b
   expect(diagnosisAt(cluster, 1)).toMatchObject({ phase: "pings", missing: [2, 3] });
 });
 
+test("a validator that is cut off with a transaction names the validators that it cannot reach", () => {
+  const cluster = startCluster();
+  cluster.drops = (from, to) => from !== to && [from.index, to.index].includes(1);
+
+  submitAndWait(cluster);
+  cluster.run(cluster.now + 10n * SECOND);
+
+  expect(diagnosisAt(cluster, 1)).toMatchObject({ phase: "pings", missing: [0, 2, 3] });
+});
+
 test("a leader that does not propose is named, with the validators that a view change still needs", () => {
   const cluster = startCluster();
   drop(cluster, [0, 3], "preprepare", "complaint", "viewChange");

@@ -40,7 +40,7 @@ export type ProgressReport = ValueOf<typeof progressReport>;
 
 const WAITING_FOR: Readonly<Record<Phase, string>> = {
   idle: "a transaction, or the time of the next block",
-  pings: "enough validators to answer pings, because the next block is due",
+  pings: "enough validators to answer pings, because the next block is needed",
   lanes: "new batches from more validators, without which no leader can propose a block",
   proposal: "the leader's proposal",
   batches: "batches that the block includes and this node lacks",

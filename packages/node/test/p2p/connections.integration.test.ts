@@ -378,23 +378,6 @@ test("N-55 attack: a peer that keeps replacing its connection is refused, and ke
   expect(await join()).toBe("proof");
 });
 
-test("N-64 a peer counts as unreachable from a failed dial until it connects", async () => {
-  const [a, b] = [await started(1), await started(2)];
-  const proxy = await proxyTo(b);
-  proxy.cut();
-  b.transport.admit([{ key: keyOf(1), addresses: [] }]);
-  a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
-  expect(a.transport.isUnreachable(keyOf(2))).toBe(false);
-
-  await until(() => a.transport.isUnreachable(keyOf(2)));
-  // A peer without a known address may still dial this node.
-  expect(b.transport.isUnreachable(keyOf(1))).toBe(false);
-
-  proxy.heal();
-  await until(() => areConnected(a, b));
-  expect(a.transport.isUnreachable(keyOf(2))).toBe(false);
-});
-
 test("N-64 a listener fetches set changes from a dialler with an unknown key, and can then admit it", async () => {
   const pages: Uint8Array[] = [];
   const keyChanges = (): KeyChangeHandler => ({

@@ -1,6 +1,7 @@
 /** N-1006: explains a height that does not become final. */
 import { critical, type Fix, fix, ok, roughly, skipped, warning } from "./finding.ts";
 import { type Subject, withNode } from "./subject.ts";
+import { ownValidator } from "./validators.ts";
 
 function remedyFor(phase: string, { shell }: Subject): Fix {
   switch (phase) {
@@ -17,12 +18,16 @@ function remedyFor(phase: string, { shell }: Subject): Fix {
   }
 }
 
-export const checkProgress = withNode(({ report: { progress } }, subject) => {
+export const checkProgress = withNode(({ report: { progress }, overview }, subject) => {
   if (progress === undefined) return [skipped("Consensus is not running, or its protocol makes no report.")];
 
   const { height, waitingFor, missing, missingComplaints, stuckSeconds } = progress;
   const view = `View ${progress.view} is led by ${progress.leader}, with a timeout of ${roughly(progress.viewTimeoutMs)}.`;
-  if (stuckSeconds === undefined) return [ok(`No height is stuck. ${view}`)];
+  if (stuckSeconds === undefined) {
+    const receivesVotes = ownValidator(overview)?.isInSet === true;
+    if (receivesVotes) return [ok(`No height is stuck. ${view}`)];
+    return [skipped("This node receives no votes. Only a validator can tell whether a height is stuck.")];
+  }
 
   const sentences = [`Height ${height} has been stuck for ${roughly(1_000 * stuckSeconds)}.`];
   sentences.push(`It waits for ${waitingFor}.`);

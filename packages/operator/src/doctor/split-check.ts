@@ -41,7 +41,9 @@ function isProvenSplit(compared: Compared, overview: Overview): boolean {
   const { certifiedRoot } = compared;
   if (certifiedRoot !== undefined && !equalBytes(certifiedRoot, own)) return true;
 
-  return differingFrom(own, validatorRoots(compared, overview)).length > faultsOf(overview);
+  // A set of fewer than four tolerates no fault, but one unsigned report is still not enough.
+  const possibleLiars = Math.max(1, faultsOf(overview));
+  return differingFrom(own, validatorRoots(compared, overview)).length > possibleLiars;
 }
 
 function currentValidators({ validators }: Overview): Overview["validators"] {

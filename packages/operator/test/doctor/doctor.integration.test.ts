@@ -356,7 +356,7 @@ test("if all peers have new keys, the advice names a recovery and not stopped va
 test("N-1006 a stuck height is explained, and becomes critical after doctor.stall-seconds", async () => {
   const subject = await examine(home, { flags: {}, env: {} });
   const { report, ...rest } = must(nodeWith([]).node, "a node");
-  const findingsAfter = (stuckSeconds: number | undefined) => {
+  const findingsAfter = (stuckSeconds: number | undefined, overview = rest.overview) => {
     const progress = {
       height: Height.of(11),
       view: View.of(2),
@@ -368,10 +368,12 @@ test("N-1006 a stuck height is explained, and becomes critical after doctor.stal
       missingComplaints: ["Core"],
       stuckSeconds,
     };
-    return checkProgress({ ...subject, node: { ...rest, report: { ...report, progress } } });
+    return checkProgress({ ...subject, node: { ...rest, overview, report: { ...report, progress } } });
   };
 
   expect(await findingsAfter(undefined)).toMatchObject([{ status: "ok" }]);
+  const ofFollower = { ...rest.overview, validators: [] };
+  expect(await findingsAfter(undefined, ofFollower)).toMatchObject([{ status: "skipped" }]);
   expect(await findingsAfter(20)).toMatchObject([
     {
       status: "warning",

@@ -131,6 +131,7 @@ describe("one validator cannot make the doctor order a shutdown", () => {
     ["its second key waits to join", [reporting(A), {}, {}, liar, { ...liar, isOutsideSet: true }]],
     ["this node is not in the set", [{ roots: [A], isOutsideSet: true }, reporting(A), {}, liar, {}]],
     ["a second liar of seven helps it", [reporting(A), {}, {}, liar, reporting(C), {}, {}]],
+    ["the set has only three validators", [reporting(A), {}, { isOutsideSet: true }, liar]],
     ["this node has lost its signer", [reporting(A), {}, {}, liar], { halted: "The signer is unreachable." }],
   ])(
     "N-538 attack: the doctor only warns, and names a validator that lies while %s",
