@@ -249,6 +249,15 @@ export class LightClient {
 
   /** Verifies the proof of an entry, of any age. T-19: it accepts the node's word that a blinded key is absent. */
   async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
+    try {
+      await this.verifyProof(key, response);
+    } catch (error) {
+      if (error instanceof ClientError && error.code === "UNPROVEN") this.source.onUnproven?.(response);
+      throw error;
+    }
+  }
+
+  private async verifyProof(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
     this.renewal ??= renewTrust(this.set, this.options).finally(() => {
       this.renewal = undefined;

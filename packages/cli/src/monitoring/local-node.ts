@@ -1,16 +1,13 @@
 /** Finds a node on this host, and reads from its admin socket, which needs no key. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { type Overview, overviewResponse } from "@touchmark/api";
 import { DEVNET_FILE, findNodeHome, isNodeHome, sendAdminRequest } from "@touchmark/client/native";
-import { fromJson, isRejection, type Schema } from "@touchmark/core";
-import type { Session } from "../session/session.ts";
+import { fromJson, isRejection, type Json, type Schema } from "@touchmark/core";
+import { type Session, trustPointOf } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { objectOf } from "../terminal/output.ts";
-
-/** A frozen node accepts a connection and never responds, so the next node is asked after this time. */
-const NEXT_NODE_DELAY_MS = 1_000;
+import { firstResponse } from "./first-response.ts";
 
 export interface Reading {
   /** The home or the URL of the node that responded. */
@@ -25,8 +22,8 @@ function devnetHomes(directory: string): readonly string[] {
   return homes;
 }
 
-/** The homes of this chain's nodes on this host. Empty if the user has chosen a node's API instead. */
-export function localHomesOf({ options, io, channel, root, home, nodeHome }: Session): readonly string[] {
+/** The homes of the nodes on this host, of any chain. Empty if the user has chosen a node's API instead. */
+function homesOnHost({ options, io, channel, root, home, nodeHome }: Session): readonly string[] {
   const { env } = io;
   const isNodeFromEnv = channel === undefined && options.home === undefined && Boolean(env["TOUCHMARK_NODE"]);
   if (options.node !== undefined || options.apiKeyFile !== undefined || isNodeFromEnv) return [];
@@ -41,6 +38,40 @@ export function localHomesOf({ options, io, channel, root, home, nodeHome }: Ses
   return [isHomeNamed ? nodeHome : findNodeHome(nodeHome)].filter(isNodeHome);
 }
 
+/** Undefined if the genesis is missing or invalid. Unlike the socket, it also identifies a stopped node's chain. */
+function chainIdOf(home: string): string | undefined {
+  try {
+    return trustPointOf(JSON.parse(readFileSync(join(home, "config", "genesis.json"), "utf8"))).chainId;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The homes of the session's chain on this host. */
+export async function localHomesOf(session: Session): Promise<readonly string[]> {
+  const homes = homesOnHost(session);
+  if (homes.length === 0) return [];
+
+  const trusted = await session.trustedIfValid();
+  if (trusted !== undefined) return homes.filter((it) => chainIdOf(it) === trusted.chainId);
+
+  // Without a genesis, only a directory of its own shows that a saved network is local.
+  const { channel, networks, home, root } = session;
+  const mayBeRemote = channel === undefined && networks.inUse !== undefined && home === root;
+  return mayBeRemote ? [] : homes;
+}
+
+/** Completes "The node in HOME ...". */
+function failureText(response: Json | undefined, kind: string): string {
+  if (response === undefined) return "is not running";
+  if (response === null) return "did not respond";
+
+  const { code } = objectOf(objectOf(response)["error"]);
+  if (code === "ADMIN_REQUEST_INVALID")
+    return `runs an older release, whose admin socket does not report its ${kind}`;
+  return `could not report its ${kind}`;
+}
+
 export async function readAdminSocket<T>(
   home: string,
   kind: "overview" | "peers" | "clocks",
@@ -51,25 +82,16 @@ export async function readAdminSocket<T>(
   const result = fromJson(schema, objectOf(response)["result"]);
   if (!isRejection(result)) return result;
 
-  const message = `The node in ${home} ${response === undefined ? "is not running" : "did not respond"}.`;
+  const message = `The node in ${home} ${failureText(response, kind)}.`;
   const advice = `Run \`touchmark node doctor --home ${home}\`.`;
   throw new CliError("NODE_STOPPED", EXIT.unreachable, message, advice);
 }
 
-/** The overview of the first of these nodes that responds. */
-export async function readLocalOverview(homes: readonly string[], signal: AbortSignal): Promise<Reading> {
-  const done = new AbortController();
-  const untilDone = AbortSignal.any([signal, done.signal]);
-  const read = async (home: string, position: number) => {
-    if (position > 0) await setTimeout(position * NEXT_NODE_DELAY_MS, undefined, { signal: untilDone });
-    return { source: home, overview: await readAdminSocket(home, "overview", overviewResponse, untilDone) };
-  };
+export async function readHomeOverview(home: string, signal: AbortSignal): Promise<Reading> {
+  return { source: home, overview: await readAdminSocket(home, "overview", overviewResponse, signal) };
+}
 
-  try {
-    return await Promise.any(homes.map(read));
-  } catch (error) {
-    throw error instanceof AggregateError ? error.errors[0] : error;
-  } finally {
-    done.abort();
-  }
+/** The overview of the first of these nodes that responds. */
+export function readLocalOverview(homes: readonly string[], signal: AbortSignal): Promise<Reading> {
+  return firstResponse(homes, readHomeOverview, signal);
 }

@@ -19,22 +19,37 @@ import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError } from "../terminal/errors.ts";
 import { objectOf, type Row, rowsOf, textOf } from "../terminal/output.ts";
-import { localHomesOf, type Reading, readAdminSocket, readLocalOverview } from "./local-node.ts";
+import { firstResponse } from "./first-response.ts";
+import {
+  localHomesOf,
+  type Reading,
+  readAdminSocket,
+  readHomeOverview,
+  readLocalOverview,
+} from "./local-node.ts";
 import { clockOffsetText, duration } from "./units.ts";
 
 /** Leaves time to pass over several frozen nodes of a devnet. */
 const LOCAL_TIMEOUT_MS = 8_000;
 const ACCESS_DETAILS =
   "On a node's host or with a devnet, it reads the node's admin socket. Elsewhere it needs --api-key-file.";
-const MEMBERSHIP_ONLY =
-  "Membership does not show whether a validator runs. To see who is voting, pass --as with the key of a validator's operator, or --api-key-file.";
+const MEMBERSHIP_ONLY = "Membership does not show whether a validator runs.";
+const VOTING_NEEDS_KEY =
+  "To see who is voting, pass --as with the key of a validator's operator, or --api-key-file.";
+const VOTING_DENIED =
+  "The node did not report who is voting. Your key does not have that access, or the node runs an older release.";
+const VOTING_UNSUPPORTED = "The node runs an older release, which does not report who is voting.";
 const VOTING_UNAVAILABLE = "The node did not report who is voting. Ask another with --node.";
 
-type LocalRead<T> = (reading: Reading, signal: AbortSignal) => T | Promise<T>;
+type LocalRead<T> = (reading: Reading, signal: AbortSignal) => Promise<T>;
+
+function reportLocalFailure({ io, isJson }: Session, { message }: CliError): void {
+  if (!isJson) io.err(`${message} Asking the API instead.\n`);
+}
 
 /** Undefined if no node on this host responds. The command then asks the API. */
 async function tryLocalNode<T>(session: Session, read: LocalRead<T>): Promise<T | undefined> {
-  const homes = localHomesOf(session);
+  const homes = await localHomesOf(session);
   if (homes.length === 0) return undefined;
 
   const timeout = AbortSignal.timeout(Math.min(LOCAL_TIMEOUT_MS, session.timeoutMs));
@@ -43,13 +58,13 @@ async function tryLocalNode<T>(session: Session, read: LocalRead<T>): Promise<T 
     return await read(await readLocalOverview(homes, signal), signal);
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    if (!session.isJson) session.io.err(`${error.message} Asking the API instead.\n`);
+    reportLocalFailure(session, error);
     return undefined;
   }
 }
 
-async function readOverview(api: Api): Promise<Reading> {
-  const overview = await api.call(getOverview);
+async function readOverview(api: Api, signal?: AbortSignal): Promise<Reading> {
+  const overview = await api.call(getOverview, { signal });
   return { source: api.url, overview };
 }
 
@@ -87,14 +102,52 @@ function sourceText({ source, overview }: Reading): string {
   return name === undefined ? `As seen by ${source}.` : `As seen by ${name} (${source}).`;
 }
 
-/** Undefined if the node's consensus thread does not respond. The ledger still has the membership. */
-async function readVoting(session: Session): Promise<Reading | undefined> {
+interface VotingReading {
+  /** Undefined if the node's consensus thread does not respond. The ledger still has the membership. */
+  readonly reading: Reading | undefined;
+  /** A local node that had not responded when the API did. */
+  readonly slowHome?: string | undefined;
+}
+
+/** Asks the local nodes, and then the API. */
+async function readVoting(session: Session, homes: readonly string[]): Promise<VotingReading> {
+  const failures = new Map<string, CliError>();
+  const readHome = async (home: string, signal: AbortSignal): Promise<VotingReading> => {
+    const timeout = AbortSignal.timeout(Math.min(LOCAL_TIMEOUT_MS, session.timeoutMs));
+    try {
+      return { reading: await readHomeOverview(home, AbortSignal.any([signal, timeout])) };
+    } catch (error) {
+      if (error instanceof CliError) failures.set(home, error);
+      throw error;
+    }
+  };
+  const readApi = async (signal: AbortSignal): Promise<VotingReading> => {
+    const [failure] = failures.values();
+    if (failure !== undefined) reportLocalFailure(session, failure);
+
+    const reading = await readOverview(session.api, signal);
+    return { reading, slowHome: homes.find((it) => !failures.has(it)) };
+  };
+
+  const sources = [...homes.map((home) => (signal: AbortSignal) => readHome(home, signal)), readApi];
   try {
-    return (await tryLocalNode(session, (it) => it)) ?? (await readOverview(session.api));
+    return await firstResponse(
+      sources,
+      (read, signal) => read(signal),
+      session.io.interrupted,
+      sources.indexOf(readApi),
+    );
   } catch (error) {
-    if (error instanceof ApiError && error.code === "NODE_UNRESPONSIVE") return undefined;
+    if (error instanceof ApiError && error.code === "NODE_UNRESPONSIVE") return { reading: undefined };
     throw error;
   }
+}
+
+/** Why an overview does not show who is voting. */
+function votingAdvice({ readFlags, readAccess }: Session, isLocal: boolean): string {
+  if (isLocal) return VOTING_UNSUPPORTED;
+  const hasKey = readFlags.as !== undefined || readAccess.hasApiKey;
+  return hasKey ? VOTING_DENIED : VOTING_NEEDS_KEY;
 }
 
 const validatorsCommand = command("chain validators", {
@@ -106,7 +159,8 @@ const validatorsCommand = command("chain validators", {
 }).onSession(async (session) => {
   const { out, isCsv } = session;
   const members = rowsOf(toJson(validatorsResponse, await session.api.call(listValidators)));
-  const reading = await readVoting(session);
+  const homes = await localHomesOf(session);
+  const { reading, slowHome } = await readVoting(session, homes);
 
   const rows = members.map(({ record, ...member }): Row => {
     const fields = objectOf(record);
@@ -127,8 +181,10 @@ const validatorsCommand = command("chain validators", {
   out.list([...columns, ...rotation], rows, "No validators.", { csvColumns: ["status"] });
 
   if (reading === undefined) out.note(VOTING_UNAVAILABLE);
-  else if (summary === undefined) out.note(MEMBERSHIP_ONLY);
+  else if (summary === undefined)
+    out.note(`${MEMBERSHIP_ONLY} ${votingAdvice(session, homes.includes(reading.source))}`);
   else out.note(summary.text, sourceText(reading));
+  if (slowHome !== undefined) out.note(`The node in ${slowHome} was slower than the API.`);
   out.unproven();
 });
 

@@ -1,9 +1,11 @@
 /** Where `touchmark chain top` reads: a local node's admin socket, or the API of a network's nodes. */
 import { getOverview } from "@touchmark/api";
+import type { Api } from "@touchmark/client";
 import type { Session } from "../session/session.ts";
+import { firstResponse } from "./first-response.ts";
 import { localHomesOf, type Reading, readLocalOverview } from "./local-node.ts";
 
-/** A node that is slower than this is treated as away, and the next one is asked. */
+/** A node that is slower than this is treated as away. */
 const READ_TIMEOUT_MS = 10_000;
 
 export interface Source {
@@ -31,28 +33,18 @@ function localSource(session: Session, homes: readonly string[]): Source {
 }
 
 function remoteSource(session: Session): Source {
-  const { apis } = session;
-  let first = 0;
+  const readNode = async (api: Api, signal: AbortSignal): Promise<Reading> => {
+    const overview = await api.call(getOverview, { signal: limited(signal, session) });
+    return { source: api.url, overview };
+  };
   return {
     home: undefined,
-    async read(signal) {
-      const errors: unknown[] = [];
-      for (const api of [...apis.slice(first), ...apis.slice(0, first)]) {
-        try {
-          const overview = await api.call(getOverview, { signal: limited(signal, session) });
-          first = apis.indexOf(api);
-          return { source: api.url, overview };
-        } catch (error) {
-          errors.push(error);
-        }
-      }
-      throw errors[0];
-    },
+    read: async (signal) => await firstResponse(await session.rankedApis(signal), readNode, signal),
   };
 }
 
 export async function sourceOf(session: Session): Promise<Source> {
-  const homes = localHomesOf(session);
+  const homes = await localHomesOf(session);
   if (homes.length > 0) return localSource(session, homes);
 
   // A passphrase prompt cannot share the screen, and must not count towards a node's timeout.

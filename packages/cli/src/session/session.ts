@@ -68,7 +68,7 @@ const TIMEOUT_MAX = HOUR;
 let lastVerified: { readonly text: string; readonly point: TrustPoint } | undefined;
 
 /** A genesis has a signature for each participant, so consecutive sessions of one process share the result. */
-function trustPointOf(genesis: unknown): TrustPoint {
+export function trustPointOf(genesis: unknown): TrustPoint {
   const text = JSON.stringify(genesis);
   if (lastVerified?.text !== text) lastVerified = { text, point: trustGenesis(genesis, NATIVE_CRYPTO) };
   return lastVerified.point;
@@ -205,8 +205,8 @@ export class Session {
   }
 
   /** All nodes with the current ones first, for a command that tries them in turn. */
-  rankedApis(): Promise<readonly Api[]> {
-    return NodeSelector.of(this.nodeList).rank(this.io.interrupted);
+  rankedApis(signal = this.io.interrupted): Promise<readonly Api[]> {
+    return NodeSelector.of(this.nodeList).rank(signal);
   }
 
   private get nodeList() {
@@ -246,7 +246,7 @@ export class Session {
   }
 
   /** An invalid genesis is reported by the commands that need it, and not as a network error. */
-  private trustedIfValid(): Promise<TrustPoint | undefined> {
+  trustedIfValid(): Promise<TrustPoint | undefined> {
     return this.trusted().catch(() => undefined);
   }
 

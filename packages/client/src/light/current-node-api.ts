@@ -42,6 +42,8 @@ function needsOtherNode(attempt: Promise<unknown>, signal: AbortSignal): Promise
 /** It overrides every method that sends a request itself, so each node's own `Api` supplies the credentials. */
 class CurrentNodeApi extends Api {
   private readonly selector: NodeSelector;
+  /** The selected node can change before a proof is verified. */
+  private readonly senders = new WeakMap<ProofResponse, Api>();
 
   constructor(selector: NodeSelector) {
     const { url, timeoutMs } = selector.selected;
@@ -74,7 +76,7 @@ class CurrentNodeApi extends Api {
     return this.read(async (api, signal) => {
       const lowest = this.lowestHeight(options);
       const proof = await api.proof(key, { signal });
-      requireHeight(api, proof, lowest);
+      this.accept(api, proof, lowest);
       return proof;
     }, options.signal);
   }
@@ -86,9 +88,15 @@ class CurrentNodeApi extends Api {
     return this.read(async (api, signal) => {
       const lowest = this.lowestHeight(options);
       const proofs = await api.proofs(keys, { signal });
-      for (const proof of proofs) requireHeight(api, proof, lowest);
+      for (const proof of proofs) this.accept(api, proof, lowest);
       return proofs;
     }, options.signal);
+  }
+
+  /** Implements the optional method of `LightSource`. */
+  onUnproven(proof: ProofResponse): void {
+    const sender = this.senders.get(proof);
+    if (sender !== undefined) this.selector.demote(sender);
   }
 
   override async fileContent(id: Id<"file">, offset: number, signal: AbortSignal) {
@@ -116,6 +124,14 @@ class CurrentNodeApi extends Api {
     return Math.max(minHeight, this.selector.provenHeight);
   }
 
+  /** The light client verifies the claimed height afterwards, so a false one fails there. */
+  private accept(sender: Api, proof: ProofResponse, lowest: number): void {
+    if (proof.height < lowest) {
+      throw new ClientError("STALE", sender.url, `got height ${proof.height}, expected at least ${lowest}`);
+    }
+    this.senders.set(proof, sender);
+  }
+
   /** Reads from the best node. If that one fails or is slow, a second one races it. */
   private async read<T>(read: Read<T>, callerSignal: AbortSignal | undefined): Promise<T> {
     const api = await this.selector.select(callerSignal);
@@ -127,13 +143,13 @@ class CurrentNodeApi extends Api {
       if (!(await needsOtherNode(first, signal))) return await first;
 
       const second = this.readElsewhere(api, read, signal, first);
-      return await Promise.race([withFallback(first, second), withFallback(second, first)]);
+      return await Promise.race([withFallback(first, second), second]);
     } finally {
       finished.abort();
     }
   }
 
-  /** Without another current node, the result is that of the `first` attempt. */
+  /** An error of the second node is the result only if the first node is at fault. */
   private async readElsewhere<T>(
     api: Api,
     read: Read<T>,
@@ -144,16 +160,16 @@ class CurrentNodeApi extends Api {
     if (other === undefined || signal.aborted) return await first;
 
     try {
-      return await read(other, signal);
-    } finally {
+      const result = await read(other, signal);
       // The first node keeps its rank if it has won the race, because the request may be slow everywhere.
       if (!signal.aborted) this.selector.demote(api);
+      return result;
+    } catch (otherError) {
+      return await first.catch((error: unknown) => {
+        if (!isNodeFault(error)) throw error;
+        this.selector.demote(api);
+        throw otherError;
+      });
     }
   }
-}
-
-/** The light client verifies the claimed height afterwards, so a false one fails there. */
-function requireHeight({ url }: Api, { height }: ProofResponse, lowest: number): void {
-  if (height >= lowest) return;
-  throw new ClientError("STALE", url, `got height ${height}, expected at least ${lowest}`);
 }

@@ -21,7 +21,9 @@ export interface NodeListOptions {
 
 /** How long to wait for the first proof, which may need a sign-in or the witnesses. */
 const FIRST_PROOF_MS = 5_000;
-/** How long the other nodes have after the first proof. With the next limit, it must stay under a second. */
+/** Every node has this long, which allows for a new TLS connection. It must stay under a second. */
+const ANY_PROOF_MS = 900;
+/** A proof that comes this long after the first one is late. With the next limit, it must stay under a second. */
 const OTHER_PROOFS_MS = 600;
 const SECOND_PROOF_MS = 300;
 /** A read repeats an older comparison in the background, so a busy client does not wait for it. */
@@ -32,6 +34,11 @@ const COMPARISON_AGE_MS_MAX = 2_000;
 const DEMOTION_MS = 60_000;
 /** The height of a node that responds while the client can verify nothing. */
 const UNKNOWN_HEIGHT = 0;
+
+interface ProvenHeight {
+  readonly height: number;
+  readonly isLate: boolean;
+}
 
 const selectors = new WeakMap<readonly Api[], NodeSelector>();
 
@@ -46,7 +53,7 @@ function candidatesOf({ apis, readsFromFirstNode }: NodeListOptions): readonly A
 }
 
 export class NodeSelector {
-  /** The highest height that any node has proven. */
+  /** The highest height of the last comparison. It falls after a rollback. `LightClient` rejects older state itself. */
   provenHeight = 0;
   private readonly options: NodeListOptions;
   private readonly candidates: readonly Api[];
@@ -117,13 +124,19 @@ export class NodeSelector {
   }
 
   private isDemoted(api: Api): boolean {
-    return performance.now() < (this.demotedUntil.get(api) ?? 0);
+    return performance.now() < this.demotionEndOf(api);
+  }
+
+  private demotionEndOf(api: Api): number {
+    return this.demotedUntil.get(api) ?? 0;
   }
 
   private ranked(): readonly Api[] {
     const { current, options } = this;
     const reliable = current.filter((it) => !this.isDemoted(it));
-    const demoted = current.filter((it) => !reliable.includes(it));
+    const demoted = current
+      .filter((it) => !reliable.includes(it))
+      .toSorted((a, b) => this.demotionEndOf(a) - this.demotionEndOf(b));
     const others = options.apis.filter((it) => !current.includes(it));
     return [...reliable, ...demoted, ...others];
   }
@@ -131,30 +144,42 @@ export class NodeSelector {
   /** Never rejects. */
   private async compare(): Promise<void> {
     const heights = await this.proveHeights(this.candidates, FIRST_PROOF_MS);
-    const highest = Math.max(UNKNOWN_HEIGHT, ...heights.values());
-    const hasHighest = (height: number | undefined) => height !== undefined && height >= highest;
+    const highest = Math.max(UNKNOWN_HEIGHT, ...[...heights.values()].map((it) => it.height));
+    const hasHighest = (proven: ProvenHeight | undefined) => proven !== undefined && proven.height >= highest;
 
     // On a busy chain, the last response has the highest block. A node must not win by delaying its response.
-    const behind = [...heights.keys()].filter((it) => !hasHighest(heights.get(it)));
+    // A late node has used up its second.
+    const needsSecondProof = (proven: ProvenHeight | undefined) =>
+      proven?.isLate === false && !hasHighest(proven);
+    const behind = this.candidates.filter((it) => needsSecondProof(heights.get(it)));
     const secondHeights = await this.proveHeights(behind, SECOND_PROOF_MS);
 
     this.current = this.candidates.filter((it) => hasHighest(secondHeights.get(it) ?? heights.get(it)));
-    this.provenHeight = Math.max(this.provenHeight, highest);
+    this.provenHeight = highest;
     this.comparedAt = performance.now();
   }
 
-  /** Leaves out the nodes that fail or are late. If all do, the caller's own request reports the reason. */
-  private async proveHeights(apis: readonly Api[], timeoutMs: number): Promise<ReadonlyMap<Api, number>> {
+  /** Leaves out the nodes that fail or time out. If all do, the caller's own request reports the reason. */
+  private async proveHeights(
+    apis: readonly Api[],
+    timeoutMs: number,
+  ): Promise<ReadonlyMap<Api, ProvenHeight>> {
     const finished = new AbortController();
     const { signal } = finished;
-    const heights = new Map<Api, number>();
+    const heights = new Map<Api, ProvenHeight>();
+    let isLate = false;
     const proofs = apis.map(async (api) => {
       const height = await this.proveHeight(api, signal);
-      if (!signal.aborted) heights.set(api, height);
+      if (!signal.aborted) heights.set(api, { height, isLate });
     });
 
+    const shortestWait = systemTimer.sleep(ANY_PROOF_MS, signal);
     // Only a valid proof starts this timer, so a quick false response cannot exclude the honest nodes.
-    const othersAreLate = Promise.any(proofs).then(() => systemTimer.sleep(OTHER_PROOFS_MS, signal));
+    const othersAreLate = Promise.any(proofs).then(async () => {
+      await systemTimer.sleep(OTHER_PROOFS_MS, signal);
+      isLate = true;
+      await shortestWait;
+    });
     const allAreLate = systemTimer.sleep(timeoutMs, signal);
     await Promise.any([Promise.allSettled(proofs), othersAreLate, allAreLate]);
 

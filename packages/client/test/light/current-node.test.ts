@@ -3,7 +3,7 @@ import { Epoch, Height, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CHAIN, keysOf } from "../../../light/test/signed-chain.ts";
 import { CURRENT, KEY, RETIRED, User } from "../../../light/test/trusting-user.ts";
-import { Api, ClientError, currentNodeApi } from "../../src/index.ts";
+import { Api, ApiError, ClientError, currentNodeApi } from "../../src/index.ts";
 import { HEAD_KEY, LightClient, type TrustPoint } from "../../src/light/index.ts";
 
 const TRUSTED: TrustPoint = { chainId: CHAIN.chainId, epoch: Epoch.min, validators: keysOf(CURRENT) };
@@ -24,6 +24,10 @@ interface Behaviour {
   delayMs?: number;
   /** The delay of every entry except the ledger head. */
   entryDelayMs?: number;
+  /** The HTTP status with which it refuses every entry except the ledger head. */
+  entryStatus?: number;
+  /** The keys that sign every entry except the ledger head. */
+  entrySigners?: typeof CURRENT;
   isDown?: boolean;
   apiKey?: string;
 }
@@ -48,9 +52,14 @@ class FakeNode extends Api {
     if (isDown) throw new ClientError("NODE_UNREACHABLE", this.url);
     await new Promise((resolve) => setTimeout(resolve, isEntry ? entryDelayMs : delayMs));
 
+    const { entryStatus: status, entrySigners } = this.behaviour;
+    if (isEntry && status !== undefined)
+      throw new ApiError({ code: `HTTP_${status}`, status, title: "Refused" });
+
     const { height: headHeight, entryHeight = headHeight, claimedHeight, signers = CURRENT } = this.behaviour;
     const height = isEntry ? entryHeight : headHeight;
-    const proof = await user.node({ by: signers, epoch: 0, height, value: `${height}` }).proof(key);
+    const by = isEntry ? (entrySigners ?? signers) : signers;
+    const proof = await user.node({ by, epoch: 0, height, value: `${height}` }).proof(key);
     return { ...proof, height: Height.of(claimedHeight ?? height) };
   }
 }
@@ -83,6 +92,7 @@ test.each<readonly [string, Behaviour]>([
   ["is down", { height: 20, isDown: true }],
   ["does not respond", { height: 20, delayMs: MINUTE_MS }],
   ["is behind and slow", { height: 10, delayMs: 500 }],
+  ["is behind and responds at the last moment", { height: 10, delayMs: 890 }],
   ["claims a height that it has not proven", { height: 10, claimedHeight: 99 }],
   ["proves a height with other keys", { height: 99, signers: RETIRED }],
   ["proves the latest head, and serves older entries", { height: 20, entryHeight: 10 }],
@@ -101,16 +111,75 @@ test("N-164 attack: a quick false proof does not exclude an honest node that is 
   expect((await read(light)).result).toBe(20);
 });
 
-test("N-164 attack: a node that delays its proof until the next block does not displace the preferred one", async () => {
-  const { apis, first, light } = connect({ height: 20 }, { height: 21, delayMs: 400 });
-  setTimeout(() => {
-    first.behaviour.height = 21;
-  }, 300);
+test("N-164 a current node that needs 850 ms for its first proof beats a quick one that is behind", async () => {
+  const { light } = connect({ height: 10 }, { height: 20, delayMs: 850 });
+  expect((await read(light)).result).toBe(20);
+});
 
+test.each([403, 404, 429, 500])(
+  "N-164 a second node's status %i neither fails a slow read nor demotes its node",
+  async (entryStatus) => {
+    const { apis, first, light } = connect({ height: 20, entryDelayMs: 900 }, { height: 20, entryStatus });
+
+    expect((await read(light)).result).toBe(20);
+
+    first.behaviour.entryDelayMs = 1;
+    await read(light);
+    expect(apis.map((it) => it.entryReads)).toEqual([2, 1]);
+  },
+);
+
+test.each([1, 900])(
+  "N-164 if the first node fails after %i ms, the second node's error is the result",
+  async (entryDelayMs) => {
+    const { apis, light } = connect(
+      { height: 20, entryStatus: 500, entryDelayMs },
+      { height: 20, entryStatus: 404 },
+    );
+
+    expect((await read(light)).result).toBe("HTTP_404");
+    await read(light);
+    expect(apis.map((it) => it.entryReads)).toEqual([1, 2]);
+  },
+);
+
+test("N-164 attack: a node that forges entries is named in the error, and the next read avoids it", async () => {
+  const { first, light } = connect({ height: 20, entrySigners: RETIRED }, { height: 20 });
+
+  const failures = [1, 2].map(() => light.readEntry(KEY).catch((error: unknown) => error));
+  await vi.advanceTimersByTimeAsync(SECOND_MS);
+
+  for (const failure of await Promise.all(failures)) expect(failure).toMatchObject({ code: "UNPROVEN" });
+  expect(`${await failures[0]}`).toContain(first.url);
+  expect((await read(light)).result).toBe(20);
+});
+
+test("N-164 after a rollback, a client reads again once it has accepted a checkpoint", async () => {
+  const chain = { height: 20 };
+  const { light } = connect(chain, chain);
   await read(light);
 
-  expect(apis.map((it) => it.entryReads)).toEqual([1, 0]);
+  chain.height = 10;
+  await vi.advanceTimersByTimeAsync(3 * SECOND_MS);
+  expect((await read(light)).result).toBe("STALE");
+
+  await light.acceptCheckpoint(light.fingerprint);
+  expect((await read(light)).result).toBe(10);
 });
+
+test.each([400, 890])(
+  "N-164 attack: a node that delays its proof by %i ms for the next block does not displace the preferred one",
+  async (delayMs) => {
+    const { apis, first, light } = connect({ height: 20 }, { height: 21, delayMs });
+    setTimeout(() => {
+      first.behaviour.height = 21;
+    }, 300);
+
+    await read(light);
+
+    expect(apis.map((it) => it.entryReads)).toEqual([1, 0]);
+  },
+);
 
 test("N-164 a long-lived client leaves a node that falls behind, and returns once it has caught up", async () => {
   const other = { height: 20 };

@@ -19,6 +19,7 @@ import { assert, bytesToHex, decode, encode, equalBytes, type Id, isRejection, N
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Run } from "../../runtime/run.ts";
 import { suggest } from "../../runtime/task-runner.ts";
+import { askNodes } from "./ask-nodes.ts";
 import { type MessageBody, messageContent } from "./content.ts";
 import { type Draft, decryptBox, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
 import { addressKeyOf, keyPairFor, requireKeyring, serverAccountOf } from "./keys.ts";
@@ -127,17 +128,25 @@ async function loadReader(client: TaskClient, kinds: readonly Topic["kind"][]): 
   };
 }
 
+interface NodeQuery {
+  readonly signer: AsyncSigner;
+  readonly first: MailboxQuery;
+  readonly pagesMax: number;
+  readonly signal: AbortSignal;
+  readonly onPage: () => void;
+}
+
 async function queryNode(
   client: TaskClient,
   api: Api,
-  signer: AsyncSigner,
-  first: MailboxQuery,
-  pagesMax: number,
+  { signer, first, pagesMax, signal, onPage }: NodeQuery,
 ) {
   const found: Envelope[] = [];
   for (let page = 0, query = first; page < pagesMax; page++) {
     const body = { query, signature: await signer.sign(mailboxQueryDigest(client, query)) };
-    const { items } = await api.call(queryMailbox, { body, signal: client.signal });
+    const { items } = await api.call(queryMailbox, { body, signal });
+    onPage();
+
     found.push(...items.filter((it) => isSelected(it.header, query)));
     const last = items[MAILBOX_PAGE_MAX - 1]?.header;
     if (last === undefined) break;
@@ -154,16 +163,13 @@ export async function listEnvelopes(
 ): Promise<readonly Envelope[]> {
   const { account: reader, signer } = await loadReader(client, kinds);
   const filter = { mailbox: mailbox ?? (await client.me()), kinds, id, peer, before: undefined };
-  const query = { ...filter, reader, signedAt: client.now(), withBoxes };
+  const first = { ...filter, reader, signedAt: client.now(), withBoxes };
 
-  const results = await Promise.allSettled(
-    client.options.apis.map((it) => queryNode(client, it, signer, query, pagesMax)),
-  );
-  const [first] = results;
-  if (first?.status === "rejected" && results.every((it) => it.status === "rejected")) throw first.reason;
-
-  const found = results.flatMap((it) => (it.status === "fulfilled" ? it.value : []));
-  return found.sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
+  const found = await askNodes(client.options.apis, (api, finished, onPage) => {
+    const signal = AbortSignal.any([client.signal, finished]);
+    return queryNode(client, api, { signer, first, pagesMax, signal, onPage });
+  });
+  return found.flat().sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
 }
 
 /** MS-12: the reader's own keys, or those that the mailbox's company has shared with it. */
