@@ -4,10 +4,8 @@ import { createServer as createHttpServer } from "node:http";
 import { createServer, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { adminSocketPath } from "@touchmark/client/native";
-import { decode, isRejection, toJson } from "@touchmark/core";
-import { genesisSchema } from "@touchmark/state";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { genesisOf } from "../../node/test/execution/test-chain.ts";
+import { genesisNamed } from "../../../test/support/genesis-json.ts";
 import { TestUser } from "./support/test-io.ts";
 
 let user: TestUser;
@@ -94,12 +92,6 @@ test("chain validators lists the members while the local node is stopped, and do
   expect(out).toContain("Membership does not show whether a validator runs.");
   expect(out).not.toMatch(/active/i);
 });
-
-function genesisNamed(name: string) {
-  const genesis = decode(genesisSchema, genesisOf({ name }));
-  if (isRejection(genesis)) throw new Error(`invalid test genesis: ${genesis}`);
-  return toJson(genesisSchema, genesis);
-}
 
 /** Makes a network without a directory the one in use. The default home is a node of the chain "local". */
 async function useNetwork(genesis: unknown): Promise<string> {

@@ -54,7 +54,7 @@ class FakeNode extends Api {
 
     const { entryStatus: status, entrySigners } = this.behaviour;
     if (isEntry && status !== undefined)
-      throw new ApiError({ code: `HTTP_${status}`, status, title: "Refused" });
+      throw new ApiError({ code: `HTTP_${status}`, status, title: "Refused", detail: "" });
 
     const { height: headHeight, entryHeight = headHeight, claimedHeight, signers = CURRENT } = this.behaviour;
     const height = isEntry ? entryHeight : headHeight;
