@@ -13,7 +13,10 @@ export interface NodeFigures {
   readonly megabytes: number;
 }
 
-/** Thread groups of a node. `runtime` is V8's garbage collection and compilation. */
+/**
+ * Thread groups of a node. `loop` is consensus, and `runtime` is V8's garbage collection and compilation. `files`
+ * has all other threads, of which the database and file writes do the most work.
+ */
 export const WORKERS = ["loop", "executor", "verifier", "api", "indexer", "runtime", "files"] as const;
 export type WorkerName = (typeof WORKERS)[number];
 
@@ -25,10 +28,17 @@ const BY_THREAD: Readonly<Record<string, WorkerName>> = {
   index: "indexer",
   V8Worker: "runtime",
 };
+/** Node adds it to the names of its own threads, but not to those of workers. */
+const NODE_PREFIX = /^node-/;
 /** The kernel's clock tick rate (USER_HZ). */
 const TICKS_PER_SECOND = 100;
 
-function readStat(path: string): { readonly name: string; readonly cpuSeconds: number } {
+interface ThreadUsage {
+  readonly name: string;
+  readonly cpuSeconds: number;
+}
+
+function readStat(path: string): ThreadUsage {
   const [, name = "", rest = ""] = /^\d+ \((.*)\) (.*)$/s.exec(readFileSync(path, "utf8")) ?? [];
   const fields = rest.split(" ");
   return { name, cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND };
@@ -41,16 +51,29 @@ export function processUsageOf(pid: number): Pick<NodeFigures, "cpuSeconds" | "m
   return { cpuSeconds, megabytes: (kib * BYTES_PER_KIB) / BYTES_PER_MB };
 }
 
-/** A node's CPU seconds per thread group. All values are 0 on systems other than Linux. */
-export function threadSecondsOf(pid: number): ReadonlyMap<WorkerName, number> {
-  const seconds = new Map<WorkerName, number>(WORKERS.map((name) => [name, 0]));
-  if (process.platform !== "linux") return seconds;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const { name, cpuSeconds } = readStat(`/proc/${pid}/task/${thread}/stat`);
-    const group = BY_THREAD[name] ?? "files";
+/** Throws if a group has no thread, because the time of a renamed thread would otherwise count as `files`. */
+export function secondsByGroup(threads: readonly ThreadUsage[]): ReadonlyMap<WorkerName, number> {
+  const seconds = new Map<WorkerName, number>();
+  for (const { name, cpuSeconds } of threads) {
+    const group = BY_THREAD[name.replace(NODE_PREFIX, "")] ?? "files";
     seconds.set(group, (seconds.get(group) ?? 0) + cpuSeconds);
   }
-  return seconds;
+
+  const empty = WORKERS.filter((it) => !seconds.has(it));
+  if (empty.length > 0) {
+    const names = [...new Set(threads.map((it) => it.name))].join(", ");
+    throw new Error(
+      `No thread of the node counts as ${empty.join(" or ")}. Its threads are ${names}. Update BY_THREAD in bench/net/node-figures.ts.`,
+    );
+  }
+  return new Map(WORKERS.map((it) => [it, seconds.get(it) ?? 0]));
+}
+
+/** A node's CPU seconds per thread group. All values are 0 on systems other than Linux. */
+export function threadSecondsOf(pid: number): ReadonlyMap<WorkerName, number> {
+  if (process.platform !== "linux") return new Map(WORKERS.map((it) => [it, 0]));
+  const directory = `/proc/${pid}/task`;
+  return secondsByGroup(readdirSync(directory).map((it) => readStat(`${directory}/${it}/stat`)));
 }
 
 /** The number of open file descriptors, or 0 on systems other than Linux. */
