@@ -28,6 +28,12 @@ export interface FigureKind {
   /** `suite.group.name`. Runs are compared by this name. */
   readonly bench: string;
   readonly unit: Unit;
+  /** What a time in nanoseconds is per. A table then shows it in microseconds, as in `µs/tx`. */
+  readonly per?: "tx" | "op";
+  /** A table prints it above consecutive figures that share it. */
+  readonly heading?: string;
+  /** True if `--quick` omits this figure, although it includes the benchmark. */
+  readonly isDetail?: boolean;
   /** Describes the baseline: the minimum cost of the same work, measured in the same run. */
   readonly baselineLabel: string;
   /**
@@ -70,6 +76,8 @@ export interface Context {
   readonly inputs: number;
   /** True for a smoke run, whose timings are meaningless. */
   readonly isTiny: boolean;
+  /** True with `--quick`, under which the block benchmarks use fewer transactions. */
+  readonly isQuick: boolean;
   /** Whether the client of the manufacturing workload combines concurrent submissions. */
   readonly combineSubmissions: boolean;
   /** How often a benchmark with `isOnce` runs. Samples may be divided among those runs. */
@@ -101,6 +109,8 @@ export interface Bench {
   run(context: Context): readonly Measured[] | Promise<readonly Measured[]>;
 }
 
+const NS_PER_MICROSECOND = 1_000;
+
 /** The measurement of a figure that is not selected. */
 export const SKIPPED: Measured = { value: Number.NaN, baseline: Number.NaN };
 
@@ -123,6 +133,11 @@ export async function measureIfWanted(
 
   progress.step(`Measuring ${describeFigures(wanted)}`);
   return await measure();
+}
+
+/** A value of the figure, in the unit that people read. */
+export function displayed({ unit, per }: FigureKind, value: number): readonly [value: number, unit: string] {
+  return per === undefined ? [value, unit] : [value / NS_PER_MICROSECOND, `µs/${per}`];
 }
 
 export function isMet(figure: Pick<Figure, "target" | "value" | "ratio">): boolean | undefined {

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "@touchmark/core/report";
-import { type Figure, isMet } from "./figure.ts";
+import { displayed, type Figure, isMet } from "./figure.ts";
 import { type Report, type RunInfo, runsToText } from "./report.ts";
 
 const [WIDTH, ROW, NAMES, RIGHT] = [900, 22, 300, 150] as const;
@@ -14,6 +14,11 @@ function targetRatio({ target, baseline }: Figure): number | undefined {
   if (target === undefined) return undefined;
   const limit = "max" in target ? target.max : target.min;
   return target.of === "ratio" ? limit : limit / baseline;
+}
+
+function textOf(figure: Figure, value: number): string {
+  const [number, unit] = displayed(figure, value);
+  return `${formatNumber(number)} ${unit}`;
 }
 
 function classOf(figure: Figure, hasTargets: boolean): string {
@@ -42,7 +47,7 @@ function plotOf(figures: readonly Figure[], hasTargets: boolean): string {
         : `<path class="target" d="M${x(target)} ${y + 2}v${ROW - 4}"><title>target</title></path>`;
     return `<text x="0" y="${y + 15}">${escapeHtml(figure.bench)}</text>
 <rect class="${classOf(figure, hasTargets)}" x="${from}" y="${y + 4}" width="${Math.max(1, to - from)}" height="${ROW - 8}"/>${mark}
-<text x="${WIDTH - RIGHT + 12}" y="${y + 15}">${formatNumber(figure.value)} ${escapeHtml(figure.unit)}</text>`;
+<text x="${WIDTH - RIGHT + 12}" y="${y + 15}">${escapeHtml(textOf(figure, figure.value))}</text>`;
   });
   const height = figures.length * ROW;
   return `<svg viewBox="0 0 ${WIDTH} ${height}" font-size="12"><path class="baseline" d="M${x(1)} 0v${height}"><title>the baseline</title></path>${rows.join("\n")}</svg>`;
@@ -67,8 +72,9 @@ function latencyPlot(figures: readonly Figure[]): string {
   return linePlot({ title: "Latency by load", x, y, series });
 }
 
-function rowOf({ bench, value, baseline, ratio, unit, baselineLabel }: Figure): readonly string[] {
-  const values = [value, baseline].map((it) => `${formatNumber(it)} ${unit}`);
+function rowOf(figure: Figure): readonly string[] {
+  const { bench, value, baseline, ratio, baselineLabel } = figure;
+  const values = [value, baseline].map((it) => textOf(figure, it));
   return [bench, ...values, ratio.toFixed(2), baselineLabel];
 }
 

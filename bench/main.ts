@@ -30,6 +30,7 @@ async function runAll(options: Options, { benches, isWanted }: Selection): Promi
     rate,
     workload: options.workload,
     validators: options.validators,
+    isQuick: options.isQuick,
     hasTargets: !isTiny,
   };
   const writeLine = (line: string): void => console.log(line);
@@ -61,9 +62,13 @@ function orUsage(work: () => void): number {
   }
 }
 
-async function printComparison(result: Promise<string>): Promise<number> {
+async function printComparison(reports: AsyncIterable<string> | Iterable<Promise<string>>): Promise<number> {
   try {
-    console.log(await result);
+    let separator = "";
+    for await (const report of reports) {
+      console.log(separator + report);
+      separator = "\n";
+    }
     return EXIT_OK;
   } catch (error) {
     console.error(`The comparison failed. ${error instanceof Error ? error.message : error}`);
@@ -114,7 +119,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const { command } = options;
   if (command.kind === "suites") return await runAll(options, command);
-  if (command.kind === "peer") return await printComparison(compareWithPeer(options, command));
+  if (command.kind === "peer") return await printComparison([compareWithPeer(options, command)]);
   if (command.kind === "compare") return await printComparison(compareWithCommit(command));
   if (command.kind === "help") console.log(HELP);
   else if (command.kind === "calibrate") console.log(await calibrate(options));

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
 import { hashOf } from "./commits/build.ts";
-import type { Comparison } from "./commits/main.ts";
-import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
+import { COMPARED_PARTS, type Comparison } from "./commits/main.ts";
+import { type Bench, namesOf, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
 import type { PeerComparison } from "./peer/main.ts";
@@ -16,7 +16,7 @@ export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench peer [--with COMMIT] [flags]
        pnpm bench plot [part ...] [flags]
        pnpm bench calibrate [--validators 10] > FILE
-       pnpm bench compare --with COMMIT [--separate] [--runs N] [--scale N] [--tiny]
+       pnpm bench compare --with COMMIT [--only block|net] [flags]
        pnpm bench compare BEFORE AFTER
        pnpm bench flame PROFILE OUTPUT [FUNCTION]
 
@@ -55,26 +55,31 @@ plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
 calibrate prints this host's costs for the simulator's CPU model (sim compare capacity --costs FILE). With
 --validators 10, it also measures 7 and 10 validators, to check the model. It needs Linux.
 
-compare --with builds a commit, runs it beside the working tree, and compares their CPU time per
-transaction and per block. Without --with, it shows the changes between two files written with --json.
+compare --with builds a commit, runs it beside the working tree, and compares their CPU time. Its parts are:
+  block           both builds replay the same blocks, if they have the same ledger version
+  net             validators of both builds process the same transfers
+Without --with, it shows the changes between two files written with --json.
 
 flame renders a CPU profile (from touchmark node admin profile or node --cpu-prof) as an SVG, optionally
 limited to one function.
 
 Flags:
-  --quick         only the headline figures of net: throughput, latency and memory
+  --quick         only the headline figures of block (under a minute) and net (about two minutes)
   --only PATTERN  measure only the figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, peer, manufacturing, flood and soak, 4 to 31 (default: 4)
-  --entries N     state entries of state and block.manufacturing.large (default: 1000000) and sync (default: 5000000)
+  --entries N     state entries of state and block.manufacturing.large (default: 1000000), sync (default: 5000000)
+                  and the blocks of compare (default: 10000)
+  --tree-cache-mib N
+                  the tree's cache while compare replays blocks (default: that of a node)
   --with COMMIT   the commit, branch or tag that compare or peer builds
   --separate      compare gives each build its own network, even if they could share one
-  --scale N       compare warms up and measures N times as long (default: 1)
+  --scale N       compare warms up and measures its networks N times as long (default: 1)
   --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 4 for compare; 3 for peer; 1 for search and network suites)
+  --runs N        runs per median (default: 5; 4 for compare; 3 for peer; 1 for --quick, search and network suites)
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers or requests per second in soak and sync (default: 50)
   --flood-ms N    shortest flood of one route, in milliseconds (default: 200)
@@ -113,6 +118,7 @@ export interface Options {
   readonly repeats: number;
   readonly inputs: number;
   readonly isTiny: boolean;
+  readonly isQuick: boolean;
   readonly combineSubmissions: boolean;
   readonly minutes: number;
   readonly rate: number;
@@ -134,6 +140,7 @@ const FLAGS = {
   protocol: { type: "string" },
   validators: { type: "string" },
   entries: { type: "string" },
+  "tree-cache-mib": { type: "string" },
   with: { type: "string" },
   separate: { type: "boolean" },
   scale: { type: "string" },
@@ -152,10 +159,10 @@ const FLAGS = {
 type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
 /** The flags that `peer` and `plot` accept. */
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
-const COMPARE_FLAGS = ["with", "separate", "scale"];
+const COMPARE_FLAGS = ["with", "separate", "scale", "tree-cache-mib"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
   ["peer", [...COMMON_FLAGS, "with", "quick", "only", "validators"]],
-  ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
+  ["compare", [...COMPARE_FLAGS, "only", "entries", "runs", "tiny", "help"]],
   ["calibrate", ["validators", "seed", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
@@ -172,6 +179,7 @@ const MINIMUMS: Readonly<Record<string, number>> = {
 };
 const VALIDATORS_MAX = 31;
 const ENTRIES_MAX = 1_000_000_000;
+const TREE_CACHE_MIB_MAX = 4_096;
 const PEER_RUNS = 3;
 const COMPARE_RUNS = 4;
 const SCALE_MAX = 100;
@@ -198,6 +206,10 @@ function toInteger(flag: string, text: string | boolean | undefined, fallback: n
   throw new UsageError(`--${flag} must be an integer from ${min} to ${max}.`);
 }
 
+function toOptionalInteger(flag: keyof Values, values: Values, max: number): number | undefined {
+  return values[flag] === undefined ? undefined : toInteger(flag, values[flag], 0, max);
+}
+
 function toWorkload(text: string | boolean = "transfers"): Workload {
   const workload = WORKLOADS.find((it) => it === text);
   if (workload !== undefined) return workload;
@@ -216,7 +228,7 @@ function pickBenches(suites: Suites, positionals: readonly string[]): readonly B
 function quickOf(benches: readonly Bench[]): readonly Bench[] {
   const quick = benches.filter((it) => it.isQuick === true);
   if (quick.length > 0) return quick;
-  throw new UsageError("--quick applies only to the net suite. Run pnpm bench net --quick.");
+  throw new UsageError("--quick applies only to the suites block and net. Run pnpm bench block --quick.");
 }
 
 /** Suggestions for a pattern: full figure names and their segments. */
@@ -272,6 +284,9 @@ function compareCommand(values: Values, rest: readonly string[]): Command {
   return {
     kind: "compare",
     hash: toCommit(values.with),
+    isWanted: toFilter(values.only, COMPARED_PARTS),
+    entries: toInteger("entries", values.entries, SMALL_STATE, ENTRIES_MAX),
+    treeCacheMib: toOptionalInteger("tree-cache-mib", values, TREE_CACHE_MIB_MAX),
     layout: values.separate === true ? "separate" : "mixed",
     runs: toInteger("runs", values.runs, isTiny ? 1 : COMPARE_RUNS, RUNS_MAX),
     scale: toInteger("scale", values.scale, 1, SCALE_MAX),
@@ -288,6 +303,14 @@ function plotCommand({ out = OUT }: Values, wanted: readonly string[], all: read
   return { kind: "plot", out, parts: all.filter((it) => wanted.length === 0 || wanted.includes(it.name)) };
 }
 
+function suitesCommand({ quick, only }: Values, all: readonly Bench[]): Command {
+  const benches = quick === true ? quickOf(all) : all;
+  const kinds = benches.flatMap((it) => it.kinds);
+  const names = namesOf(quick === true ? kinds.filter((it) => it.isDetail !== true) : kinds);
+  const matches = toFilter(only, names);
+  return { kind: "suites", benches, isWanted: (name) => names.includes(name) && matches(name) };
+}
+
 function commandOf(
   values: Values,
   positionals: readonly string[],
@@ -300,10 +323,7 @@ function commandOf(
   if (first === "peer") return peerCommand(values, rest);
   if (first === "compare") return compareCommand(values, rest);
   if (first === "plot") return plotCommand(values, rest, parts);
-  const all = pickBenches(suites, positionals);
-  const benches = values.quick === true ? quickOf(all) : all;
-  const names = benches.flatMap((bench) => bench.kinds.map((kind) => kind.bench));
-  return { kind: "suites", benches, isWanted: toFilter(values.only, names) };
+  return suitesCommand(values, pickBenches(suites, positionals));
 }
 
 function parse(args: readonly string[], suites: Suites, parts: readonly Part[]): Options {
@@ -326,6 +346,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
       throw new UsageError(`${token.rawName} takes no value.`);
   }
   const isTiny = values.tiny === true;
+  const isQuick = values.quick === true;
   const plan = isTiny ? TINY : FULL;
   const command = commandOf(values, positionals, suites, parts);
   const { html, protocol } = values;
@@ -339,17 +360,18 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     protocol,
     json: values.json === true,
     seed: toInteger("seed", values.seed, 1, Number.MAX_SAFE_INTEGER),
-    plan: { ...plan, runs: toInteger("runs", values.runs, plan.runs, RUNS_MAX) },
+    plan: { ...plan, runs: toInteger("runs", values.runs, isQuick ? 1 : plan.runs, RUNS_MAX) },
     repeats: toInteger("runs", values.runs, command.kind === "peer" ? PEER_RUNS : 1, RUNS_MAX),
     inputs: isTiny ? TINY_INPUTS : FULL_INPUTS,
     isTiny,
+    isQuick,
     combineSubmissions: values["no-combine"] !== true,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
     floodMs: toInteger("flood-ms", values["flood-ms"], isTiny ? FLOOD_MS_TINY : FLOOD_MS, FLOOD_MS_MAX),
     workload: toWorkload(values.workload),
     validators: toInteger("validators", values.validators, NODES, VALIDATORS_MAX),
-    entries: values.entries === undefined ? undefined : toInteger("entries", values.entries, 0, ENTRIES_MAX),
+    entries: toOptionalInteger("entries", values, ENTRIES_MAX),
   };
 }
 

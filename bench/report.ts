@@ -1,4 +1,4 @@
-import { type Figure, type FigureKind, isMet, type Target, type Workload } from "./figure.ts";
+import { displayed, type Figure, type FigureKind, isMet, type Target, type Workload } from "./figure.ts";
 import type { HostInfo } from "./host.ts";
 import { NODES } from "./net/load.ts";
 
@@ -17,6 +17,7 @@ export interface RunInfo extends HostInfo {
   readonly rate: number;
   readonly workload: Workload;
   readonly validators: number;
+  readonly isQuick: boolean;
   /** False for a smoke run, which is too short to compare with targets. */
   readonly hasTargets: boolean;
 }
@@ -28,12 +29,15 @@ function validatorsToText(validators: number): string {
 
 export function runsToText({ runs, repeats, validators }: RunInfo): string {
   const exception = runs === repeats ? "" : ` (${repeats} for network suites)`;
-  return `medians of ${runs} runs${exception}${validatorsToText(validators)}`;
+  const summary = runs === 1 ? "one run" : `medians of ${runs} runs`;
+  return `${summary}${exception}${validatorsToText(validators)}`;
 }
 
 /** Figures are comparable only if they were measured with the same settings. */
-function settingsOf({ hasTargets, minutes, rate, workload, validators }: RunInfo, { bench }: Figure): string {
+function settingsOf(info: RunInfo, { bench }: Figure): string {
+  const { hasTargets, isQuick, minutes, rate, workload, validators } = info;
   if (!hasTargets) return "tiny";
+  if (isQuick && bench.startsWith("block.")) return "quick";
   if (bench.startsWith("soak."))
     return `${minutes} min of ${workload} at ${rate}/s${validatorsToText(validators)}`;
   return /^(?:net|manufacturing)\./.test(bench) ? `full${validatorsToText(validators)}` : "full";
@@ -51,10 +55,11 @@ export function jsonReport(info: RunInfo, writeLine: WriteLine): Report {
   return {
     start: () => undefined,
     add(figure) {
-      const { bench, unit, target = null } = figure;
+      const { bench, unit, per, target = null } = figure;
       const line = {
         bench,
         unit,
+        per,
         value: rounded(figure.value),
         baseline: rounded(figure.baseline),
         ratio: rounded(figure.ratio),
@@ -116,8 +121,8 @@ function figureToRow(figure: Figure, met: boolean | undefined): Row {
   const { bench, unit, baselineLabel, target } = figure;
   return {
     bench,
-    value: inUnit(figure.value, unit),
-    baseline: inUnit(figure.baseline, unit),
+    value: inUnit(...displayed(figure, figure.value)),
+    baseline: inUnit(...displayed(figure, figure.baseline)),
     ratio: figure.ratio.toFixed(2),
     target: target === undefined ? "" : targetToText(target, unit),
     met: metToText(met),
@@ -128,6 +133,7 @@ function figureToRow(figure: Figure, met: boolean | undefined): Row {
 export function tableReport(info: RunInfo, kinds: readonly FigureKind[], writeLine: WriteLine): Report {
   const nameWidth = Math.max(...kinds.map((kind) => kind.bench.length));
   const targetsMet: boolean[] = [];
+  let heading: string | undefined;
   return {
     start() {
       const { cpu, node, commit = "none", seed } = info;
@@ -135,6 +141,9 @@ export function tableReport(info: RunInfo, kinds: readonly FigureKind[], writeLi
       writeLine(rowToLine(HEADER, nameWidth));
     },
     add(figure) {
+      if (figure.heading !== heading) writeLine(figure.heading === undefined ? "" : `\n${figure.heading}`);
+      heading = figure.heading;
+
       const met = info.hasTargets ? isMet(figure) : undefined;
       if (met !== undefined) targetsMet.push(met);
       writeLine(rowToLine(figureToRow(figure, met), nameWidth));

@@ -1,4 +1,5 @@
 import { blockBenches } from "./block/block.ts";
+import { executorBench } from "./block/executor.ts";
 import { manufacturingBlockBenches } from "./block/manufacturing.ts";
 import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
@@ -53,7 +54,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
       ...lightBenches,
     ],
   ],
-  ["block", [...blockBenches, ...manufacturingBlockBenches]],
+  ["block", [...blockBenches, ...manufacturingBlockBenches, executorBench]],
   ["costs", [costsBench]],
   ["scale", scaleBenches],
   ["state", [stateBench]],

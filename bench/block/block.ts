@@ -1,7 +1,7 @@
 import { must } from "@touchmark/core";
 import { mean, median } from "@touchmark/core/report";
 import { FLUSHES_PER_TREE_SAVE, OPS_MAX } from "@touchmark/state";
-import { type Bench, type Context, type Measured, SKIPPED } from "../figure.ts";
+import { type Bench, type Context, type FigureKind, type Measured, SKIPPED } from "../figure.ts";
 import { Baselines } from "../net/baselines.ts";
 import { onOneCore } from "../one-core.ts";
 import { RawLevel } from "../raw-level.ts";
@@ -30,6 +30,7 @@ const FULL: Sizes = {
   plain: { transactions: 10_000, ops: 1 },
   full: { transactions: 157, ops: OPS_MAX },
 };
+const QUICK: Sizes = { ...FULL, accounts: 10_000, senders: 2_000, plain: { transactions: 2_000, ops: 1 } };
 const TINY: Sizes = {
   accounts: 200,
   senders: 50,
@@ -63,8 +64,9 @@ function figureOf(part: Part): string {
   return `block.stage.${part}`;
 }
 
-function sizesOf({ isTiny }: Context): Sizes {
-  return isTiny ? TINY : FULL;
+function sizesOf({ isTiny, isQuick }: Context): Sizes {
+  if (isTiny) return TINY;
+  return isQuick ? QUICK : FULL;
 }
 
 /** Only some flushes save the tree, so the results are means over whole cycles. A median would omit that cost. */
@@ -199,40 +201,46 @@ async function measure(context: Context): Promise<readonly Measured[]> {
   }
 }
 
-export const blockBenches: readonly Bench[] = [
+const KINDS: readonly FigureKind[] = [
   {
-    kinds: [
-      {
-        bench: ONE_CORE,
-        unit: "tx/s",
-        baselineLabel: "signature verification alone, one process",
-      },
-      {
-        bench: TWO_CORE,
-        unit: "tx/s",
-        baselineLabel: "signature verification alone, two processes",
-        target: { of: "ratio", min: 0.6 },
-      },
-      {
-        bench: NO_VERIFY,
-        unit: "tx/s",
-        baselineLabel: "signature verification alone, one process",
-        // The target above leaves two thirds of a verification for all other work.
-        target: { of: "ratio", min: 1.5 },
-      },
-      {
-        bench: ENVELOPE,
-        unit: "ops/s",
-        baselineLabel: "signature verification alone, two processes, counted in operations",
-        target: { of: "ratio", min: 0.04 },
-      },
-      ...PARTS.map((part) => ({
-        bench: figureOf(part),
-        unit: "ns" as const,
-        baselineLabel:
-          part === "durable" ? "the same synced batch on plain LevelDB" : "one signature verification",
-      })),
-    ],
-    run: measure,
+    bench: ONE_CORE,
+    unit: "tx/s",
+    baselineLabel: "signature verification alone, one process",
   },
+  {
+    bench: TWO_CORE,
+    unit: "tx/s",
+    baselineLabel: "signature verification alone, two processes",
+    isDetail: true,
+    target: { of: "ratio", min: 0.6 },
+  },
+  {
+    bench: NO_VERIFY,
+    unit: "tx/s",
+    baselineLabel: "signature verification alone, one process",
+    // The target above leaves two thirds of a verification for all other work.
+    target: { of: "ratio", min: 1.5 },
+  },
+  {
+    bench: ENVELOPE,
+    unit: "ops/s",
+    baselineLabel: "signature verification alone, two processes, counted in operations",
+    isDetail: true,
+    target: { of: "ratio", min: 0.04 },
+  },
+  ...PARTS.map(
+    (part): FigureKind => ({
+      bench: figureOf(part),
+      unit: "ns",
+      per: "tx",
+      baselineLabel:
+        part === "durable" ? "the same synced batch on plain LevelDB" : "one signature verification",
+    }),
+  ),
+];
+const HEADING =
+  "Blocks of transfers: elapsed time, with a synced flush after each block. The stages run on one core";
+
+export const blockBenches: readonly Bench[] = [
+  { isQuick: true, kinds: KINDS.map((kind) => ({ ...kind, heading: HEADING })), run: measure },
 ];

@@ -44,7 +44,8 @@ export function buildTree(root = ROOT): Build {
   };
 }
 
-export function buildCommit(hash: string): Build {
+/** Returns the directory with the commit's sources and dependencies. */
+export function installCommit(hash: string): string {
   const missing = REQUIRED_FILES.find((it) => hashOf(`${hash}:${it}`) === undefined);
   if (missing !== undefined) throw new Error(`Commit ${hash} has no ${missing}. Choose a later commit.`);
   const root = join(CACHE, hash);
@@ -61,5 +62,9 @@ export function buildCommit(hash: string): Build {
     run(root, "npx", INSTALL);
     writeFileSync(marker, "");
   }
-  return buildTree(root);
+  return root;
+}
+
+export function buildCommit(hash: string): Build {
+  return buildTree(installCommit(hash));
 }

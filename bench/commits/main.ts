@@ -1,18 +1,12 @@
-/** `pnpm bench compare --with COMMIT`: compares the CPU time of a commit's validators and the working tree's. */
+/** `pnpm bench compare --with COMMIT`: compares the CPU time of a commit and the working tree. */
 import { must } from "@touchmark/core";
-import { mean } from "@touchmark/core/report";
-import { cellOf, markdownTable } from "../markdown.ts";
+import { markdownTable } from "../markdown.ts";
 import { type Load, NODES } from "../net/load.ts";
 import { makeDirectory } from "../temporary.ts";
-import { type Build, buildCommit, buildTree, SHORT_HASH_LENGTH } from "./build.ts";
-import {
-  assessmentOf,
-  CONFIDENCE_PERCENT,
-  estimate,
-  inRunOrder,
-  type Layout,
-  pairsOf,
-} from "./statistics.ts";
+import { type BlockComparison, compareBlocks } from "./blocks.ts";
+import { type Build, buildCommit, buildTree, installCommit, SHORT_HASH_LENGTH } from "./build.ts";
+import { inRunOrder, type Layout, pairsOf } from "./statistics.ts";
+import { cellsOf, headOf, rangesOf } from "./table.ts";
 import type { Usage } from "./usage.ts";
 import { measure, type Workload, workloadsOf } from "./workloads.ts";
 
@@ -27,13 +21,15 @@ const COSTS = [
   { name: "ms per block", of: (it: Usage) => (1e3 * it.cpuSeconds) / it.blocks },
 ];
 
-export interface Comparison {
+/** The names by which `--only` selects a part. */
+export const COMPARED_PARTS = ["block", "net"] as const;
+
+export interface Comparison extends BlockComparison {
   readonly hash: string;
+  readonly isWanted: (part: (typeof COMPARED_PARTS)[number]) => boolean;
   readonly layout: Layout;
-  readonly runs: number;
-  /** Multiplies the length of each warm-up and measurement. */
+  /** Multiplies the length of each warm-up and measurement of a network. */
   readonly scale: number;
-  readonly isTiny: boolean;
 }
 
 /** The usage of each validator under each workload. */
@@ -70,38 +66,23 @@ async function startNetworks(
   }
 }
 
-function percent(change: number): string {
-  return `${change > 0 ? "+" : ""}${(100 * change).toFixed(1)} %`;
-}
-
-function withRange(values: readonly number[]): string {
-  return `${cellOf(mean(values))} (${cellOf(Math.min(...values))} to ${cellOf(Math.max(...values))})`;
-}
-
 function report({ hash, layout }: Comparison, workloads: readonly Workload[], runs: readonly Run[]): string {
   const rows: string[][] = [];
   const notes: string[] = [];
   for (const workload of workloads) {
     const usages = runs.map((it) => must(it.get(workload), "a workload's usage"));
-    const compare = (of: (usage: Usage) => number) => {
-      const pairs = pairsOf(
+    const pairsBy = (of: (usage: Usage) => number) =>
+      pairsOf(
         layout,
         usages.map((it) => it.map(of)),
       );
-      const ranges = [pairs.map((it) => it.before), pairs.map((it) => it.after)].map(withRange);
-      return { ranges, ...estimate(pairs) };
-    };
-    for (const { name, of } of COSTS) {
-      const it = compare(of);
-      const interval = it.interval?.map(percent).join(" to ") ?? "none";
-      rows.push([`${workload.name}, ${name}`, ...it.ranges, percent(it.change), interval, assessmentOf(it)]);
-    }
-    const sizes = compare((it) => it.transactions / it.blocks).ranges.join(" and ");
+    for (const { name, of } of COSTS) rows.push([`${workload.name}, ${name}`, ...cellsOf(pairsBy(of))]);
+
+    const sizes = rangesOf(pairsBy((it) => it.transactions / it.blocks)).join(" and ");
     const views = usages.map((run) => Math.max(...run.map((it) => it.viewChanges))).join("; ");
     notes.push(`${workload.name}: ${sizes} transactions per block. View changes by run: ${views}.`);
   }
-  const builds = [hash.slice(0, SHORT_HASH_LENGTH), "Working tree"];
-  const head = ["CPU time per validator", ...builds, "Change", `${CONFIDENCE_PERCENT} % interval`, "Result"];
+  const head = headOf("CPU time per validator", hash.slice(0, SHORT_HASH_LENGTH));
   return [`${LAYOUTS[layout]}.`, markdownTable(head, rows), notes.join("\n")].join("\n\n");
 }
 
@@ -130,9 +111,19 @@ async function compareBuilds(comparison: Comparison, before: Build, after: Build
   return report(comparison, workloads, runs);
 }
 
-export async function compareWithCommit(comparison: Comparison): Promise<string> {
-  const [before, after] = [buildCommit(comparison.hash), buildTree()];
-  // After an interruption, the first network that stops ends the process. This removes the other one's data.
-  process.env["TMPDIR"] = makeDirectory();
-  return await compareBuilds(comparison, before, after);
+/** Yields each part's report when it is ready, so that a later failure does not lose it. */
+export async function* compareWithCommit(comparison: Comparison): AsyncIterable<string> {
+  const { hash, isWanted } = comparison;
+  if (isWanted("block")) {
+    const commit = { name: hash.slice(0, SHORT_HASH_LENGTH), root: installCommit(hash) };
+    yield await compareBlocks(comparison, commit);
+  }
+
+  if (isWanted("net")) {
+    const before = buildCommit(hash);
+    const after = buildTree();
+    // After an interruption, the first network that stops ends the process. This removes the other one's data.
+    process.env["TMPDIR"] = makeDirectory();
+    yield await compareBuilds(comparison, before, after);
+  }
 }

@@ -91,8 +91,8 @@ async function measureIdle({ load, baselines }: MethodSetup, ms: number): Promis
   return [{ value: median(shares), baseline }];
 }
 
-function cpuKind(bench: string): FigureKind {
-  return { bench, unit: "ns", baselineLabel: "the CPU time of one signature verification" };
+export function cpuKind(bench: string): FigureKind {
+  return { bench, unit: "ns", per: "tx", baselineLabel: "the CPU time of one signature verification" };
 }
 
 const PEAK_KINDS: readonly FigureKind[] = [

@@ -5,6 +5,10 @@ import { expect, test } from "vitest";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { bench, runBench } from "./support/bench.ts";
 
+function isCommitted(): boolean {
+  return spawnSync("git", ["diff", "--quiet", "HEAD", "--", ":/packages"]).status === 0;
+}
+
 test("bench measures whole blocks, and reports, plots and compares the figures", async () => {
   const page = join(scratchDirectory(), "page.html");
   const out = await bench("block", "--tiny", "--json", "--html", page);
@@ -22,6 +26,19 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
   }
   const results = scratchFile("results.json", out);
   expect(await bench("compare", results, results)).toMatch(/^block\.one-core .* 0 %/m);
+});
+
+test("bench block --quick prints the rates and the time per transaction, and omits the details", async () => {
+  const out = await bench("block", "--quick", "--tiny");
+  for (const name of ["one-core", "manufacturing.small.rate"]) {
+    expect(out).toMatch(new RegExp(`^block\\.${name} +[\\d,.]+ tx/s `, "m"));
+  }
+
+  const stages = ["stage.execute", "manufacturing.small.stage.tree"];
+  for (const name of [...stages, "executor.transfers.thread", "executor.manufacturing.process"]) {
+    expect(out).toMatch(new RegExp(`^block\\.${name} +[\\d,.]+ µs/tx `, "m"));
+  }
+  expect(out).not.toMatch(/ ns |\.large\.|\.op\.|two-core/);
 });
 
 test.each([
@@ -61,6 +78,7 @@ test("bench state builds a state, restarts a node on it and validates blocks", a
 test("bench net --quick prints the headline figures, and the cost of a block", async () => {
   const { stdout, stderr } = await runBench(["net", "--quick", "--tiny"]);
   expect(stdout).toMatch(/^net\.four-validators +\d/m);
+  expect(stdout).toMatch(/^net\.transfers\.cpu\.loop +[\d,.]+ µs\/tx/m);
   expect(stderr).toMatch(/^At peak load: \d+ blocks/m);
   for (const row of ["agree", "signature made", "signature verified", "synced write", "prepare"])
     expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));
@@ -77,12 +95,23 @@ test("bench peer without Go says how to install it", async () => {
 });
 
 test("bench compare --with builds a commit, and measures it beside the working tree", async () => {
-  const out = await bench("compare", "--with", "HEAD", "--tiny");
+  const out = await bench("compare", "--with", "HEAD", "--only", "net", "--tiny");
   // Uncommitted changes may alter a format.
-  const isCommitted = spawnSync("git", ["diff", "--quiet", "HEAD", "--", ":/packages"]).status === 0;
-  expect(out).toMatch(isCommitted ? /^One network/ : /^(One network|Two networks)/);
+  expect(out).toMatch(isCommitted() ? /^One network/ : /^(One network|Two networks)/);
   for (const row of ["Large blocks, µs per transaction", "Small blocks, ms per block"])
     expect(out).toMatch(new RegExp(`^\\| ${row} \\| \\d.* \\| \\d.*\\d % \\| none \\| too few runs`, "m"));
+});
+
+// Uncommitted changes may alter a root.
+test.runIf(isCommitted())("bench compare --with replays the same blocks in both builds", async () => {
+  const out = await bench("compare", "--with", "HEAD", "--only", "block", "--tree-cache-mib", "0", "--tiny");
+  expect(out).toMatch(/^Block validation on a state of 10,000 entries, with a tree cache of 0 MiB/);
+  for (const row of ["transfers, executor thread", "manufacturing, whole process"]) {
+    expect(out).toMatch(
+      new RegExp(`^\\| ${row} \\| [1-9].* \\| [1-9].*\\d % \\| none \\| too few runs`, "m"),
+    );
+  }
+  expect(out).toMatch(/^Both builds computed the same state root and receipts root for all \d+ blocks/m);
 });
 
 test("bench factory imports parts, then makes, ships, labels and recalls pieces", async () => {
@@ -110,7 +139,7 @@ test("bench calibrate prints the costs of the simulator's model", async () => {
 });
 
 test("bench compare --separate runs one network of each build", async () => {
-  const out = await bench("compare", "--with", "HEAD", "--separate", "--tiny");
+  const out = await bench("compare", "--with", "HEAD", "--only", "net", "--separate", "--tiny");
   expect(out).toMatch(/^Two networks/);
   expect(out).toMatch(/^\| Small blocks, ms per block \| \d/m);
 });
