@@ -16,12 +16,13 @@ import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { pruningOf } from "@touchmark/node/execution/pruner";
 import { SenderCache } from "@touchmark/node/execution/sender-cache";
 import { NodeMempool } from "@touchmark/node/mempool/node-mempool";
-import type { DurableStore } from "@touchmark/node/storage/buffered-store";
+import type { BufferedWrites, DurableStore } from "@touchmark/node/storage/buffered-store";
 import type { DiskFile, OpenMode } from "@touchmark/node/storage/disk";
 import { Wal } from "@touchmark/node/storage/wal/wal";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { budgetLevel, MemoryStore, refundedBytes, toMetadata, viewOf, type Write } from "@touchmark/state";
+import { flushedWrites } from "../../../packages/node/test/storage/flushed-writes.ts";
 import { SimulatedDisk } from "../../../packages/node/test/storage/simulated-disk.ts";
 import { count } from "../../../packages/state/test/costs/work-counts.ts";
 
@@ -48,7 +49,8 @@ class CountedDatabase extends MemoryStore implements DurableStore {
     return super.get(key);
   }
 
-  startWrite(batch: readonly Write[]): void {
+  startWrite(unbuffered: readonly Write[], _syncFirst: readonly string[], buffered?: BufferedWrites): void {
+    const batch = flushedWrites(unbuffered, buffered);
     count("Database writes", batch.length);
     for (const { key, value } of batch) count("Database writes, bytes", key.length + (value?.length ?? 0));
     this.write(batch);

@@ -1,6 +1,14 @@
 import { must } from "@touchmark/core";
 import type { PinnedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/engine";
-import type { BufferView, WriteBuffer } from "./write-buffer.ts";
+import { checkKeys, STATE_KEYS_END } from "./level-keys.ts";
+import type { BufferView, SharedView, WriteBuffer } from "./write-buffer.ts";
+
+/** The part of the write buffer that a flush writes. It stays unchanged until `finishWrite` returns. */
+export interface BufferedWrites {
+  readonly all: SharedView;
+  /** The latest writes to state entries and state metadata, which are also in `all`. */
+  readonly ofState: readonly Write[];
+}
 
 /** A store whose writes are atomic, and durable when they return. */
 export interface DurableStore extends SnapshotStore {
@@ -8,10 +16,10 @@ export interface DurableStore extends SnapshotStore {
   /** True until the write that `startWrite` began has succeeded or failed. */
   readonly isWriting: boolean;
   /**
-   * Syncs files and directories and then writes the batch, in the background. Reads do not wait for it, so the
-   * batch's keys must not be read before `finishWrite`.
+   * In the background, syncs files and directories, and then stores the buffered writes and the batch atomically,
+   * in that order. Reads do not wait for it, so the written keys must not be read before `finishWrite`.
    */
-  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void;
+  startWrite(batch: readonly Write[], syncFirst: readonly string[], buffered?: BufferedWrites): void;
   /** Blocks until that write is durable. Throws if it has failed. */
   finishWrite(): void;
   close(): Promise<void>;
@@ -26,6 +34,7 @@ export interface PreparedFlush {
 
 /** Files that the store's entries point into. */
 export interface ReferencedFiles {
+  /** `batch` has at least the writes to state entries and state metadata. Their bytes must not be retained. */
   prepareFlush(batch: readonly Write[]): PreparedFlush;
   /** Called once the flush is durable, and before the next one is prepared. */
   completeFlush(): void;
@@ -107,6 +116,7 @@ export class BufferedStore implements SnapshotStore {
 
   /** The batch is visible to all threads when this returns, and durable after the next flush. */
   write(batch: readonly Write[]): void {
+    checkKeys(batch);
     if (!this.database.isWriting) this.finishCommit();
     if (this.buffer.append(batch)) return;
     this.finishCommit();
@@ -128,16 +138,26 @@ export class BufferedStore implements SnapshotStore {
   startFlush(): void {
     if (this.database.isWriting) return;
     this.finishCommit();
-    if (!this.buffer.isEmpty) this.startCommit(this.buffer.latestWrites());
+    if (!this.buffer.isEmpty) this.startCommit([]);
   }
 
-  private startCommit(batch: readonly Write[]): void {
+  /** Starts to write the buffer, followed by a batch that is too large for it. */
+  private startCommit(oversized: readonly Write[]): void {
+    const { buffer } = this;
+    const view = buffer.view();
+
     this.attempt(() => {
-      const prepared = this.files.map((it) => it.prepareFlush(batch));
+      // This thread needs only the state's writes. The database thread reads the others from the buffer.
+      const ofState = [...buffer.latestWrites(view, STATE_KEYS_END)];
+      const changes = ofState.concat(oversized);
+      const prepared = this.files.map((it) => it.prepareFlush(changes));
+
+      const batch = oversized.concat(prepared.flatMap((it) => it.writes));
       const paths = prepared.flatMap((it) => it.paths);
-      this.database.startWrite(batch.concat(prepared.flatMap((it) => it.writes)), paths);
+      this.database.startWrite(batch, paths, { all: { memory: buffer.memory, view }, ofState });
     });
-    this.flushing = this.buffer.view();
+
+    this.flushing = view;
     this.flushingCallbacks.push(...this.nextCallbacks.splice(0));
   }
 

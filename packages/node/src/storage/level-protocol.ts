@@ -7,6 +7,7 @@ import { assert } from "@touchmark/core";
 import type { Write } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { CHECKSUM_BYTES, entryChecksum } from "./level-checksum.ts";
+import type { SharedView } from "./write-buffer.ts";
 
 export interface LevelClientOptions {
   readonly path: string;
@@ -28,11 +29,17 @@ export interface PageRequest {
   readonly before: Uint8Array | undefined;
 }
 
-export type LevelRequest =
-  /** `syncFirst` lists the files and directories that must be durable before the write starts. */
-  | { readonly kind: "write"; readonly packed: Uint8Array; readonly syncFirst?: readonly string[] }
-  | PageRequest
-  | { readonly kind: "close" };
+/** Requests one atomic batch, which has the buffered writes and then the packed ones. */
+export interface WriteRequest {
+  readonly kind: "write";
+  /** These writes have no checksums yet. Their generation must not end before the reply. */
+  readonly buffered?: SharedView | undefined;
+  readonly packed: Uint8Array;
+  /** The files and directories that must be durable before the write starts. */
+  readonly syncFirst?: readonly string[];
+}
+
+export type LevelRequest = WriteRequest | PageRequest | { readonly kind: "close" };
 
 export type LevelReply =
   | { readonly kind: "done" }

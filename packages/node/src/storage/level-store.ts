@@ -16,14 +16,17 @@ import {
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { loadModulesOf, type NodeLedger } from "../runtime/ledger.ts";
 import { reportProgress } from "../runtime/progress.ts";
+import type { BufferedWrites } from "./buffered-store.ts";
 import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient } from "./level-client.ts";
 import type { Database } from "./level-handle.ts";
+import { checkKeys, isStateEntry } from "./level-keys.ts";
 import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { openLevel } from "./open-level.ts";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "./page-files.ts";
+import type { SharedView } from "./write-buffer.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */
@@ -46,7 +49,6 @@ export interface LevelStoreOptions {
 const BLOCK_CACHE_BYTES = 8 * 1024 * 1024;
 /** Large enough to hold the state entries that payments among 300,000 accounts read. */
 const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
-const NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
 
 /** The directory for the pages of a tree that a tool builds. The database's lock protects it. */
@@ -63,12 +65,6 @@ export function openSharedDatabase(path: string): Promise<Database> {
 
 /** LevelDB's lock only excludes other processes, so this set rejects a second store in the same process. */
 const openPaths = new Set<string>();
-
-/** True for state entries, and false for state metadata (L-23) and block records (N-40). */
-function isStateEntry(key: Uint8Array): boolean {
-  const [high = 0, low = 0] = key;
-  return high < 0x80 && (high > 0 || low > 0);
-}
 
 /** A lower bound for all keys of a keyspace. */
 export function firstKeyOf(number: number): Uint8Array {
@@ -201,22 +197,29 @@ export class LevelStore implements SnapshotStore {
     if (!this.writeBehind) this.finishWrite();
   }
 
-  /** N-392: like `write`, but in the background, and only after the files and directories are synced. */
-  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
-    for (const { key } of batch) {
-      assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
-    }
-    this.startPackedWrite(pack(batch, true), syncFirst);
-    if (this.cache !== undefined) {
-      for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
-    }
+  /**
+   * N-392: like `write`, but in the background, and only after the files and directories are synced. The database
+   * thread reads the buffered writes from shared memory, and puts them before the batch.
+   */
+  startWrite(batch: readonly Write[], syncFirst: readonly string[], buffered?: BufferedWrites): void {
+    checkKeys(batch);
+    this.startPackedWrite(pack(batch, true), syncFirst, buffered?.all);
+
+    if (buffered !== undefined) this.updateCache(buffered.ofState);
+    this.updateCache(batch);
   }
 
   /** Like `startWrite`, for a batch that is packed with checksums. It does not update the cache of entries. */
-  startPackedWrite(packed: Uint8Array, syncFirst: readonly string[]): void {
+  startPackedWrite(packed: Uint8Array, syncFirst: readonly string[], buffered?: SharedView): void {
     this.checkUsable();
     this.writes++;
-    this.client.send({ kind: "write", packed, syncFirst });
+    this.client.send({ kind: "write", buffered, packed, syncFirst });
+  }
+
+  private updateCache(writes: readonly Write[]): void {
+    const { cache } = this;
+    if (cache === undefined) return;
+    for (const { key, value } of writes) if (isStateEntry(key)) cache.update(key, value);
   }
 
   get isWriting(): boolean {

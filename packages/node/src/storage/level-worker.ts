@@ -7,6 +7,7 @@ import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
 import { needsDriveFlush } from "./disk.ts";
+import { withChecksums } from "./level-checksum.ts";
 import { attachLevel, type Database } from "./level-handle.ts";
 import {
   type LevelReply,
@@ -16,9 +17,11 @@ import {
   type PageRequest,
   pack,
   unpack,
+  type WriteRequest,
 } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { Scrubber } from "./scrubber.ts";
+import { WriteBuffer } from "./write-buffer.ts";
 
 const PAGE_ENTRIES = 4_096;
 /** Stands for a missing upper bound in comparisons. */
@@ -39,6 +42,7 @@ function isRawBatch(batch: object): batch is RawBatch {
 /**
  * The public `put` allocates objects that double the cost of a write, so all but the first write bypass it.
  * The first one must use it, because the library skips a batch that it believes to be empty.
+ * Both copy the key and the value at once.
  */
 async function writeAll(db: Database, writes: Iterable<Write>, sync: boolean): Promise<void> {
   const batch = db.batch();
@@ -54,6 +58,11 @@ async function writeAll(db: Database, writes: Iterable<Write>, sync: boolean): P
   await batch.write({ sync });
   // LevelDB 1.20 calls only the system's fsync.
   if (sync && needsDriveFlush()) syncPath(db.location);
+}
+
+function* writesOf({ buffered, packed }: WriteRequest): Iterable<Write> {
+  if (buffered !== undefined) yield* withChecksums(WriteBuffer.writesOf(buffered));
+  yield* unpack(packed);
 }
 
 interface Page {
@@ -109,7 +118,7 @@ async function handle(
         countWork("synced_write");
         syncPath(path);
       }
-      await writeAll(db, unpack(request.packed), sync);
+      await writeAll(db, writesOf(request), sync);
       return { kind: "done" };
     }
     case "page": {

@@ -41,6 +41,12 @@ export interface BufferView {
   readonly end: number;
 }
 
+/** A view with its memory, so that a message can pass it to another thread without copying its writes. */
+export interface SharedView {
+  readonly memory: SharedArrayBuffer;
+  readonly view: BufferView;
+}
+
 /** Both bounds are inclusive. */
 export interface KeyRange {
   readonly first: Uint8Array;
@@ -60,11 +66,13 @@ function registryKey(path: string): string {
 }
 
 export class WriteBuffer {
+  readonly memory: SharedArrayBuffer;
   private readonly words: Int32Array;
   private readonly bytes: Uint8Array;
   private readonly seed: number;
 
   private constructor(memory: SharedArrayBuffer) {
+    this.memory = memory;
     this.words = new Int32Array(memory);
     this.bytes = new Uint8Array(memory);
     this.seed = this.word(SEED);
@@ -81,7 +89,7 @@ export class WriteBuffer {
 
   /** Creates the buffer of a database, for this thread and for every thread that is started afterwards. */
   static share(path: string): void {
-    setEnvironmentData(registryKey(path), WriteBuffer.create().bytes.buffer);
+    setEnvironmentData(registryKey(path), WriteBuffer.create().memory);
   }
 
   static unshare(path: string): void {
@@ -91,6 +99,11 @@ export class WriteBuffer {
   static sharedFor(path: string): WriteBuffer | undefined {
     const memory: unknown = getEnvironmentData(registryKey(path));
     return memory instanceof SharedArrayBuffer ? new WriteBuffer(memory) : undefined;
+  }
+
+  /** The `latestWrites` of a view. Any thread can read them while the writing thread appends further batches. */
+  static writesOf({ memory, view }: SharedView): Iterable<Write> {
+    return new WriteBuffer(memory).latestWrites(view);
   }
 
   get generation(): number {
@@ -146,21 +159,24 @@ export class WriteBuffer {
     return true;
   }
 
-  /** The latest write to each key. Only the writing thread may call this. */
-  latestWrites(): Write[] {
-    const view = this.view();
-    const first = startOf(view.generation);
-    const copy = this.bytes.slice(first * WORD_BYTES, view.end * WORD_BYTES);
-    const writes: Write[] = [];
-    for (let entry = first; entry < view.end; entry = this.after(entry)) {
-      const start = (entry - first + ENTRY_HEADER_WORDS) * WORD_BYTES;
+  /**
+   * The latest write to each key, or to each key below `before`. Keys and values are not copied, so use them before
+   * the next generation starts.
+   */
+  *latestWrites(view: BufferView, before?: Uint8Array): Iterable<Write> {
+    const { bytes } = this;
+    for (let entry = startOf(view.generation); entry < view.end; entry = this.after(entry)) {
+      if (before !== undefined && this.compareKey(entry, before) >= 0) continue;
+
+      const start = (entry + ENTRY_HEADER_WORDS) * WORD_BYTES;
       const keyEnd = start + this.word(entry + KEY_LENGTH);
-      const key = copy.subarray(start, keyEnd);
-      if (this.findEntry(view, key, this.word(entry + HASH)) !== entry) continue;
+      const key = bytes.subarray(start, keyEnd);
+      const isLatest = this.findEntry(view, key, this.word(entry + HASH)) === entry;
+      if (!isLatest) continue;
+
       const length = this.word(entry + VALUE_LENGTH);
-      writes.push({ key, value: length === DELETED ? undefined : copy.subarray(keyEnd, keyEnd + length) });
+      yield { key, value: length === DELETED ? undefined : bytes.subarray(keyEnd, keyEnd + length) };
     }
-    return writes;
   }
 
   /** Drops the entries of a view once the database has them. Later entries move to the next generation. */

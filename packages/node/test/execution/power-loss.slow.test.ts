@@ -17,6 +17,8 @@ import { LaneHistory, laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { firstStoredHeight, readRecord, tables } from "../../src/execution/tables.ts";
 import { readLocation } from "../../src/execution/transaction-index.ts";
 import { NodeError } from "../../src/runtime/errors.ts";
+import type { BufferedWrites } from "../../src/storage/buffered-store.ts";
+import { flushedWrites } from "../storage/flushed-writes.ts";
 import { SimulatedDisk } from "../storage/simulated-disk.ts";
 import { ledger } from "../test-ledger.ts";
 import { archivedOf, batchOf, genesisOf, history, rootsInMemory, START } from "./test-chain.ts";
@@ -53,9 +55,11 @@ class SyncedDatabase extends MemoryStore {
     return this.steps.length > 0;
   }
 
-  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
+  startWrite(batch: readonly Write[], syncFirst: readonly string[], buffered?: BufferedWrites): void {
     expect(this.isWriting).toBe(false);
-    this.steps = [...syncFirst.map((path) => () => this.disk.syncPath(path)), () => this.write(batch)];
+    const syncs = syncFirst.map((path) => () => this.disk.syncPath(path));
+    // Like the database thread, this reads the buffer last, when it may already have later blocks.
+    this.steps = [...syncs, () => this.write(flushedWrites(batch, buffered))];
   }
 
   /** Performs the next steps of the background write. Each is one sync, or the write of the batch. */

@@ -170,7 +170,7 @@ test("T-12 an import writes many chunks in one batch, and syncs their pages and 
     state.accept({ kind: "chunk", bytes: snapshot.chunk(must(state.needs.chunk, "the next chunk")) });
   await state.close();
   const files = [/tree.\d+\.pages$/, /runs.\d+\.pages$/].map((it) => expect.stringMatching(it));
-  expect(write.mock.calls).toEqual([[expect.anything(), expect.arrayContaining(files)]]);
+  expect(write.mock.calls).toEqual([[expect.anything(), expect.arrayContaining(files), expect.anything()]]);
 });
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { compareBytes, Prng } from "@touchmark/core";
+import { compareBytes, must, Prng } from "@touchmark/core";
 import { MemoryStore, type Write } from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
 import { BufferedStore, type ReferencedFiles } from "../../src/storage/buffered-store.ts";
@@ -16,7 +16,7 @@ const put = (number: number, ...value: number[]): Write => ({
 
 async function openBoth(files: readonly ReferencedFiles[] = []) {
   const path = join(temporaryDirectory(), "chain");
-  const database = await LevelStore.open({ path, sync: false });
+  const database = await LevelStore.open({ path, sync: false, cacheEntries: true });
   WriteBuffer.share(path);
   const store = new BufferedStore(database, WriteBuffer.sharedFor(path) ?? WriteBuffer.create(), files);
   const reader = await LiveDatabase.open(path);
@@ -86,8 +86,53 @@ test("N-391 a new generation keeps the writes that followed the start of the flu
   const flushed = buffer.view();
   buffer.append([put(2, 2), { key: keyOf(3), value: undefined }, put(2, 3)]);
   buffer.startGeneration(flushed);
-  expect(buffer.latestWrites()).toEqual([{ key: keyOf(3), value: undefined }, put(2, 3)]);
+  expect([...buffer.latestWrites(buffer.view())]).toEqual([{ key: keyOf(3), value: undefined }, put(2, 3)]);
   expect([buffer.view(), flushed].map((it) => buffer.find(it, keyOf(2))?.value?.[0])).toEqual([3, 1]);
+});
+
+test("N-392 a flush stores the values that its keys had when it started, although later writes replace them", async () => {
+  const { database, store } = await openBoth();
+  store.write([put(1, 1), put(2, 1), put(1, 2)]);
+  const buffer = must(WriteBuffer.sharedFor(database.path), "the shared buffer");
+  const all = { memory: buffer.memory, view: buffer.view() };
+  store.write([put(1, 3), { key: keyOf(2), value: undefined }, put(3, 3)]);
+
+  database.startWrite([], [], { all, ofState: [] });
+  database.finishWrite();
+
+  expect([...database.entries(1)]).toEqual([put(1, 2), put(2, 1)]);
+});
+
+test("N-400 flushed values of any size and keyspace pass their checksums, and a file's writes come last", async () => {
+  const { database, store } = await openBoth([
+    { prepareFlush: () => ({ paths: [], writes: [put(1, 9)] }), completeFlush: () => undefined },
+  ]);
+  const prng = new Prng(4);
+  const blockRecords = [5, 0, 300, 1, 70_000, 2].map((length, i) => {
+    return { key: Uint8Array.of(0x80, 1, i), value: prng.bytes(length) };
+  });
+
+  store.write([...blockRecords, put(1, 1)]);
+  store.flush();
+
+  expect([...database.entries(0x8001)]).toEqual(blockRecords);
+  expect([...database.entries(1)]).toEqual([put(1, 9)]);
+});
+
+test("N-392 a flush updates and deletes the cached entries, up to the last keyspace of the state", async () => {
+  const { store } = await openBoth();
+  const lastKey = Uint8Array.of(0x7f, 0xff, 0xff);
+  const readAfterFlush = (batch: readonly Write[]) => {
+    store.write(batch);
+    store.flush();
+    return [keyOf(1), keyOf(2), lastKey].map((key) => store.get(key)?.[0]);
+  };
+
+  const added = [put(1, 1), put(2, 1), { key: lastKey, value: Uint8Array.of(1) }];
+  expect(readAfterFlush(added)).toEqual([1, 1, 1]);
+
+  const changed = [put(1, 2), { key: keyOf(2), value: undefined }, { key: lastKey, value: Uint8Array.of(2) }];
+  expect(readAfterFlush(changed)).toEqual([2, undefined, 2]);
 });
 
 test("N-392 the database gets no batch if a referenced file cannot be synced", async () => {
