@@ -15,8 +15,20 @@ export function limitHeapGrowth(): void {
   setFlagsFromString("--no-allocation-site-pretenuring");
 }
 
-/** Semi-space sizes in MiB. V8's default is 16. A thread whose objects die at once gains nothing from a large one. */
-const SEMI_SPACE_MIB = { executor: 8, maintenance: 4, index: 4, api: 2, verifier: 1, database: 1, signer: 1 };
+/**
+ * Semi-space sizes in MiB, which V8 rounds up to a power of two. A thread whose objects die at once gains nothing
+ * from a large one. The executor's objects live as long as their block. With 32 MiB for the executor, a busy
+ * validator would need about 35 MB more.
+ */
+const SEMI_SPACE_MIB = {
+  executor: 16,
+  maintenance: 4,
+  index: 4,
+  api: 2,
+  verifier: 1,
+  database: 1,
+  signer: 1,
+};
 /** V8 divides the young generation into two semi-spaces and a space of the same size for large objects. */
 const SPACES_PER_YOUNG_GENERATION = 3;
 

@@ -22,5 +22,5 @@ test("the main thread gets a semi-space of 8 MiB, unless the operator sets anoth
 
 test("each kind of worker gets its own young generation, although the main thread's size is a global flag", () => {
   const program = fileURLToPath(new URL("./worker-heaps.ts", import.meta.url));
-  expect(Number(execFileSync(process.execPath, [program], { encoding: "utf8" }))).toBe(24 - 3);
+  expect(Number(execFileSync(process.execPath, [program], { encoding: "utf8" }))).toBe(48 - 3);
 });
