@@ -45,7 +45,9 @@ class CountedDatabase extends MemoryStore implements DurableStore {
 
   override get(key: Uint8Array): Uint8Array | undefined {
     count("Database reads");
-    return super.get(key);
+    const value = super.get(key);
+    if (value === undefined) count("Database reads, absent keys");
+    return value;
   }
 
   startWrite(batch: readonly Write[]): void {

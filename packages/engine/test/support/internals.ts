@@ -6,7 +6,7 @@ export { importUsage } from "../../src/execution/limits/import-allowance.ts";
 export { receiptSchema } from "../../src/execution/receipt.ts";
 export { RecentTransactions, recentList } from "../../src/execution/recent-transactions.ts";
 export type { TimerKey } from "../../src/execution/registry.ts";
-export { runAll } from "../../src/execution/runner.ts";
+export { Runner, runAll } from "../../src/execution/runner.ts";
 export { allEntries } from "../../src/execution/state-store.ts";
 export {
   JOINER_SLOTS,
@@ -30,3 +30,4 @@ export { CUSTOM_NUMBERS, type CustomRefusalCode } from "../../src/records/custom
 export { ENGINE_KEYSPACES } from "../../src/records/engine.ts";
 export { engineParameters } from "../../src/records/parameter-definitions.ts";
 export { Overlay } from "../../src/store/overlay.ts";
+export { KeyBytes } from "../../src/store/key-table.ts";

@@ -1,8 +1,9 @@
 /** Counts work by wrapping methods during one test, so that the product needs no counters. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { DIGEST_BYTES, type SignedItem } from "@touchmark/core";
+import { bytesToKey, DIGEST_BYTES, type SignedItem, Writer } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { Overlay } from "@touchmark/engine/testing";
+import { type Keyspace, storeKey } from "@touchmark/engine";
+import { KeyBytes, Overlay, Runner } from "@touchmark/engine/testing";
 import { onTestFinished } from "vitest";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 
@@ -39,9 +40,30 @@ export function onCall<Name extends string, Target extends Record<Name, (...args
   });
 }
 
+/** An entry counts as distinct once from the start of one transaction to the start of the next. */
+function countReads(): void {
+  const seen = new Set<string>();
+  onCall(Runner.prototype, "runTransaction", () => seen.clear());
+  onCall(Overlay.prototype, "get", (space: Keyspace<unknown, unknown>, key: unknown) => {
+    count("State reads");
+    // Leaving the context keeps this encoding out of the counts.
+    const name = current.exit(() => bytesToKey(storeKey(space, key)));
+    if (!seen.has(name)) count("State reads, distinct");
+    seen.add(name);
+  });
+}
+
+function countEncodings(): void {
+  onCall(KeyBytes.prototype, "set", () => count("Lookup keys encoded"));
+  for (const kind of ["binary", "integer", "listLength", "text", "u64"] as const) {
+    onCall(Writer.prototype, kind, () => count("Values encoded"));
+  }
+}
+
 /** Hashes are counted above the native libraries, because the platform decides which library runs. */
 export function countLedgerWork(): void {
-  onCall(Overlay.prototype, "get", () => count("State reads"));
+  countReads();
+  countEncodings();
   onCall(Overlay.prototype, "put", () => count("State writes"));
   onCall(Overlay.prototype, "remove", () => count("State writes"));
   for (const space of manufacturingLedger.keyspaces) {
