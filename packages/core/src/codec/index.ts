@@ -34,18 +34,27 @@ export {
 export { type Fields, type Kinds, type TupleOf, tuple, type VariantOf, variant } from "./tuple.ts";
 export { Writer } from "./writer.ts";
 
-/** Reused across calls, because allocating a buffer costs more than a typical encoding. */
-let idleWriter: Writer | undefined;
+/**
+ * Reused across calls, because allocating a buffer costs more than a typical encoding. A nested call, such as a
+ * predicate or a callback that itself encodes, takes the next one.
+ */
+const idleWriters: Writer[] = [];
+
+function takeWriter(): Writer {
+  return idleWriters.pop() ?? new Writer();
+}
+
+function releaseWriter(writer: Writer): void {
+  writer.reset();
+  idleWriters.push(writer);
+}
 
 function withWriter<R>(use: (writer: Writer) => R): R {
-  // A nested call (a predicate that itself encodes) gets a new writer.
-  const writer = idleWriter ?? new Writer();
-  idleWriter = undefined;
+  const writer = takeWriter();
   try {
     return use(writer);
   } finally {
-    writer.reset();
-    idleWriter = writer;
+    releaseWriter(writer);
   }
 }
 
@@ -68,10 +77,14 @@ export function encodeTo<T>(writer: Writer, schema: Schema<T>, value: T): void {
 
 /** Like `encode`, but passes a temporary view to `use`. The bytes are valid only during that call. */
 export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint8Array) => R): R {
-  return withWriter((writer) => {
+  // Not `withWriter`, whose callback would be allocated for every record, event and digest.
+  const writer = takeWriter();
+  try {
     encodeTo(writer, schema, value);
     return use(writer.view());
-  });
+  } finally {
+    releaseWriter(writer);
+  }
 }
 
 function encodeWith(write: (writer: Writer) => void): Uint8Array {
