@@ -1,5 +1,5 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
-import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
+import { type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
 import {
   type Engine,
   isLinked,
@@ -87,9 +87,12 @@ const NO_VALUE = new Uint8Array();
 export function linkKey({ of, kind, audience, entity }: Link): Uint8Array {
   const key = BLANK_LINK_KEY.slice();
   const start = key.length - LINK_BYTES;
+  const group = start + LINKED_ID_BYTES;
   // The later parts overwrite the end of this id.
   key.set(of, start);
-  key.set([kind >> 8, kind & 255, LINK_AUDIENCES.indexOf(audience)], start + LINKED_ID_BYTES);
+  key[group] = kind >> 8;
+  key[group + 1] = kind & 255;
+  key[group + 2] = LINK_AUDIENCES.indexOf(audience);
   key.set(entity, key.length - ID_BYTES);
   return key;
 }
@@ -142,7 +145,8 @@ function linkRulesOf({ catalog, registry }: Ledger) {
   const entities = new Map(catalog.entities.filter(isLinked).map((it) => [it.idKind, it]));
   const events = new Map<string, { readonly audience: LinkAudience; readonly fields: FieldList }>();
   for (const { name, visibility, fields: schemas } of registry.events) {
-    const fields = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
+    const shapes = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
+    const fields = shapes.filter(([, it]) => idKindsOf(it).length > 0);
     const audience = listAudienceOf(visibility) ?? "private";
     if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => entities.has(it))) {
       events.set(name, { audience, fields });
@@ -157,7 +161,7 @@ type LinkRules = ReturnType<typeof linkRulesOf>;
 const cachedRules = new WeakMap<object, LinkRules>();
 
 /** Links each entity in a top-level field of an event to every other id in that event. */
-function addLinks(rules: LinkRules, links: Map<string, Link>, event: Named): void {
+function addLinks(rules: LinkRules, links: Link[], event: Named): void {
   const definition = rules.events.get(event.kind);
   if (definition === undefined) return;
   const ids: FoundId[] = [];
@@ -172,19 +176,19 @@ function addLinks(rules: LinkRules, links: Map<string, Link>, event: Named): voi
     if (linked === undefined) continue;
     // A list of private entities reads the links of every audience, so one link is enough.
     const audience = listAudienceOf(linked.visibility) === undefined ? "private" : definition.audience;
-    const suffix = bytesToKey(entity) + audience;
     for (const { id: of } of ids) {
-      if (of !== entity) links.set(bytesToKey(of) + suffix, { of, kind: linked.linkIndex, audience, entity });
+      if (of !== entity) links.push({ of, kind: linked.linkIndex, audience, entity });
     }
   }
 }
 
+/** A link can occur several times. Writing it again costs less than finding the duplicates. */
 export function linksOf(ledger: Ledger, receipts: readonly Receipt[]): readonly Link[] {
   const rules = cachedRules.get(ledger.registry.events) ?? linkRulesOf(ledger);
   cachedRules.set(ledger.registry.events, rules);
-  const links = new Map<string, Link>();
+  const links: Link[] = [];
   for (const { events } of receipts) for (const event of events) addLinks(rules, links, event);
-  return [...links.values()];
+  return links;
 }
 
 export function linkWrites(ledger: Ledger, receipts: readonly Receipt[]): readonly Write[] {
