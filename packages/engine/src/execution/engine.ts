@@ -38,7 +38,14 @@ import { BlockRing } from "./limits/block-ring.ts";
 import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
 import { settleParameters } from "./limits/settle-parameters.ts";
 import type { Chain, SaltSource } from "./module.ts";
-import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
+import {
+  type EncodedEvents,
+  encodeEvents,
+  encodeReceipts,
+  type Receipt,
+  type StoredSchemas,
+  storedSchemas,
+} from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Ledger, Registry } from "./registry.ts";
@@ -303,6 +310,8 @@ class Execution {
   private timersLeft = 0;
   private timerCostLeft = 0;
   private receipts: Receipt[] = [];
+  /** One item for each receipt. */
+  private events: EncodedEvents[] = [];
 
   constructor(options: EngineOptions) {
     const { ledger, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
@@ -363,6 +372,7 @@ class Execution {
     );
 
     this.receipts = [];
+    this.events = [];
     this.timersLeft = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.timerCostLeft = BLOCK_TIMER_COST_MAX;
     this.overlay.evict();
@@ -422,7 +432,9 @@ class Execution {
 
       // L-10: a timer due exactly at a transaction's timestamp runs after the transaction.
       this.runTimers((due) => due < time);
-      this.receipts.push(this.runner.runTransaction(transaction, time, sendersLeft));
+      const { receipt, events } = this.runner.runTransaction(transaction, time, sendersLeft);
+      this.receipts.push(receipt);
+      this.events.push(events);
       done++;
     }
   }
@@ -467,6 +479,7 @@ class Execution {
       if (receipt === undefined) continue;
       this.timerCostLeft -= this.context.work.cost;
       this.receipts.push(receipt);
+      this.events.push(this.encodeOutput(() => encodeEvents(this.options.ledger.registry, receipt.events)));
     }
   }
 
@@ -482,10 +495,10 @@ class Execution {
 
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
     const { chain, ledger } = this.options;
-    const { overlay, receipts } = this;
+    const { overlay, receipts, events } = this;
 
-    const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts));
-    const digests = receiptDigests(this.salts, ledger, receipts);
+    const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts, events));
+    const digests = receiptDigests(this.salts, ledger, receipts, events);
     const root = receiptsRoot(chain, digests);
 
     const list = this.recent.endBlock(height);

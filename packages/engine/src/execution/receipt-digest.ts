@@ -19,7 +19,14 @@ import { listRoot } from "../merkle/list-tree.ts";
 import { type Catalog, perCatalog } from "../records/catalog.ts";
 import { choice } from "../records/fields.ts";
 import { type ChainHasher, chainDigest, chainDigestOfParts, type SaltSource } from "./module.ts";
-import { codeSchemaOf, EVENTS_MAX, type Receipt, refusalSchemaOf } from "./receipt.ts";
+import {
+  codeSchemaOf,
+  EVENTS_MAX,
+  type EncodedEvents,
+  encodeEvents,
+  type Receipt,
+  refusalSchemaOf,
+} from "./receipt.ts";
 import type { Ledger } from "./registry.ts";
 import { eventDigest, eventSalt, saltedDigest, saltOf } from "./salt.ts";
 
@@ -43,12 +50,12 @@ export function summarise(
   chain: SaltSource,
   { catalog, registry }: Ledger,
   receipt: Receipt,
+  encodedEvents: EncodedEvents = encodeEvents(registry, receipt.events),
 ): ReceiptSummary {
   const { kind, refusal } = receipt;
   const cause = kind === "transaction" ? receipt.txid : receipt.id;
   const time = kind === "transaction" ? receipt.time : receipt.due;
-  const digestOf = (event: Uint8Array) => eventDigest(chain, eventSalt(chain, cause, event), event);
-  const events = receipt.events.map((event) => withEncoded(registry.eventSchema, event, digestOf));
+  const events = encodedEvents.map((event) => eventDigest(chain, eventSalt(chain, cause, event), event));
   if (refusal === undefined) return { kind, cause, time, refusal, events };
   const bytes = encode(refusalSchemaOf(catalog), refusal);
   const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, bytes), bytes);
@@ -59,12 +66,18 @@ export function receiptDigest(chain: ChainHasher, catalog: Catalog, summary: Rec
   return withEncoded(receiptSummaryOf(catalog), summary, (bytes) => chainDigest(chain, "receipt", bytes));
 }
 
-/** The concatenated digests of a block's receipts. */
-export function receiptDigests(chain: SaltSource, ledger: Ledger, receipts: readonly Receipt[]): Uint8Array {
+/** The concatenated digests of a block's receipts. Pass their `events` if those are already encoded. */
+export function receiptDigests(
+  chain: SaltSource,
+  ledger: Ledger,
+  receipts: readonly Receipt[],
+  events?: readonly EncodedEvents[],
+): Uint8Array {
   const digests = new Uint8Array(receipts.length * DIGEST_BYTES);
-  for (const [i, receipt] of receipts.entries()) {
-    digests.set(receiptDigest(chain, ledger.catalog, summarise(chain, ledger, receipt)), i * DIGEST_BYTES);
-  }
+  receipts.forEach((receipt, index) => {
+    const summary = summarise(chain, ledger, receipt, events?.[index]);
+    digests.set(receiptDigest(chain, ledger.catalog, summary), index * DIGEST_BYTES);
+  });
   return digests;
 }
 

@@ -8,6 +8,7 @@ import {
   encodeEach,
   integer,
   list,
+  must,
   Nanos,
   optional,
   type Schema,
@@ -20,9 +21,10 @@ import {
 } from "@touchmark/core";
 import { type Catalog, perCatalog, type RefusalCode } from "../records/catalog.ts";
 import { isCustomNumber, numberedCode, numberInCode } from "../records/custom.ts";
+import { encodePooled } from "../store/pooled-encoding.ts";
 import type { Named } from "./named.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
-import type { Ledger } from "./registry.ts";
+import type { Ledger, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
 const codeNames = perCatalog(({ refusals }) => new Map(refusals.map(({ number, code }) => [number, code])));
@@ -175,16 +177,44 @@ export function storedSchemas(ledger: Ledger) {
 }
 export type StoredSchemas = ReturnType<typeof storedSchemas>;
 
-/** Each list has views of one shared buffer. */
-export function encodeReceipts(schemas: StoredSchemas, receipts: readonly Receipt[]) {
-  const events: ValueOf<StoredSchemas["event"]>[] = [];
+/** The encodings of one receipt's events. The storage charge, the digests and the stored events all use them. */
+export type EncodedEvents = readonly Uint8Array[];
+
+export function encodeEvents({ eventSchema }: Registry, events: readonly Named[]): EncodedEvents {
+  return events.map((it) => encodePooled(eventSchema, it));
+}
+
+const NO_EVENTS: readonly Named[] = [];
+const STORED_EVENT_FIELDS = 2;
+
+function withoutEvents(receipt: Receipt): Receipt {
+  if (receipt.kind === "timer") return { ...receipt, events: NO_EVENTS };
+  // A spread takes several times as long, and most receipts are of transactions.
+  const { kind, txid, time, refusal } = receipt;
+  return { kind, txid, time, refusal, events: NO_EVENTS };
+}
+
+/** `events` has one item for each receipt. Each list in the result has views of one shared buffer. */
+export function encodeReceipts(
+  schemas: StoredSchemas,
+  receipts: readonly Receipt[],
+  events: readonly EncodedEvents[],
+) {
+  const allEvents: { readonly receipt: number; readonly bytes: Uint8Array }[] = [];
   const headers = receipts.map((receipt, index) => {
-    const firstEvent = events.length;
-    for (const event of receipt.events) events.push({ receipt: index, event });
-    return { receipt: { ...receipt, events: [] }, firstEvent, eventCount: receipt.events.length };
+    const firstEvent = allEvents.length;
+    for (const bytes of must(events[index], "the events of a receipt"))
+      allEvents.push({ receipt: index, bytes });
+    return { receipt: withoutEvents(receipt), firstEvent, eventCount: receipt.events.length };
   });
+
   return {
     encodedReceipts: encodeEach(headers, (writer, it) => schemas.receipt.write(writer, it)),
-    encodedEvents: encodeEach(events, (writer, it) => schemas.event.write(writer, it)),
+    // The format of `schemas.event`, for an event that is already encoded.
+    encodedEvents: encodeEach(allEvents, (writer, { receipt, bytes }) => {
+      writer.listLength(STORED_EVENT_FIELDS);
+      writer.integer(receipt);
+      writer.append(bytes);
+    }),
   };
 }

@@ -32,7 +32,7 @@ import {
 import { StorageMeter } from "./limits/storage-meter.ts";
 import type { Chain, Operation } from "./module.ts";
 import type { Named } from "./named.ts";
-import { type Receipt, toRefusalRecord } from "./receipt.ts";
+import { type EncodedEvents, encodeEvents, type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Ledger } from "./registry.ts";
@@ -55,6 +55,11 @@ interface RunnerDependencies {
 export interface TimedTransaction {
   readonly time: Nanos;
   readonly transaction: Transaction;
+}
+
+export interface TransactionResult {
+  readonly receipt: Receipt;
+  readonly events: EncodedEvents;
 }
 
 interface Admission {
@@ -131,7 +136,11 @@ export class Runner {
   }
 
   /** `sendersLeft` returns the senders of this transaction and of all later ones in the block. */
-  runTransaction(transaction: Transaction, time: Nanos, sendersLeft: () => readonly Uint8Array[]): Receipt {
+  runTransaction(
+    transaction: Transaction,
+    time: Nanos,
+    sendersLeft: () => readonly Uint8Array[],
+  ): TransactionResult {
     const { context, overlay, recent } = this.deps;
     if (this.work.needsShares) {
       this.work.divideAmong(new Map(sendersLeft().map((it) => this.companyAndRegistrarOf(it))));
@@ -140,7 +149,7 @@ export class Runner {
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId) {
-      return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
+      return refusedResult(transaction, time, new Refusal("WRONG_CHAIN", {}));
     }
 
     recent.quotas.advance(time);
@@ -150,8 +159,8 @@ export class Runner {
     const admission = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
 
     const isRefused = admission instanceof Refusal;
-    const receipt = isRefused
-      ? refusedReceipt(transaction, time, admission)
+    const result = isRefused
+      ? refusedResult(transaction, time, admission)
       : this.runOperations(transaction, time, admission, meter);
 
     // L-9: work is charged even if it was rolled back.
@@ -169,7 +178,7 @@ export class Runner {
 
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, group, cost: isFree ? 0 : cost, time });
-    return receipt;
+    return result;
   }
 
   private companyAndRegistrarOf(sender: Uint8Array): readonly [string, string] {
@@ -302,8 +311,8 @@ export class Runner {
     time: Nanos,
     { actor, allowance, blockAllowance }: Admission,
     meter: StorageMeter,
-  ): Receipt {
-    const { context, overlay } = this.deps;
+  ): TransactionResult {
+    const { context, overlay, ledger } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.beginTransaction(transaction, time, actor);
@@ -315,20 +324,24 @@ export class Runner {
       overlay.revert(mark);
       const isBlockFull = failed.refusal.code === "QUOTA" && blockAllowance < allowance;
       const refusal = isBlockFull ? new Refusal("BLOCK_FULL", {}) : failed.refusal;
-      return refusedReceipt(transaction, time, refusal, failed.opIndex);
+      return refusedResult(transaction, time, refusal, failed.opIndex);
     }
 
+    const events = this.deps.encodeOutput(() => encodeEvents(ledger.registry, context.events));
     const overQuota = this.deps.encodeOutput(() =>
-      meter.addResults(mark, context.events, context.timersSet, actor.staffRoles && actor.participant),
+      meter.addResults(mark, events, context.timersSet, actor.staffRoles && actor.participant),
     );
     if (overQuota !== undefined) {
       overlay.revert(mark);
-      return refusedReceipt(transaction, time, overQuota);
+      return refusedResult(transaction, time, overQuota);
     }
 
     this.deps.timers.applyChanges();
     overlay.commit();
-    return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
+    return {
+      receipt: { kind: "transaction", txid, time, refusal: undefined, events: context.events },
+      events,
+    };
   }
 }
 
@@ -403,7 +416,13 @@ function checkOperation(
   return code === undefined ? undefined : new Refusal(code, {});
 }
 
-function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {
+function refusedResult(
+  transaction: Transaction,
+  time: Nanos,
+  refusal: Refusal,
+  opIndex?: number,
+): TransactionResult {
   const { txid } = transaction;
-  return { kind: "transaction", txid, time, refusal: toRefusalRecord(refusal, opIndex), events: [] };
+  const record = toRefusalRecord(refusal, opIndex);
+  return { receipt: { kind: "transaction", txid, time, refusal: record, events: [] }, events: [] };
 }

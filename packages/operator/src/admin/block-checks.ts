@@ -18,6 +18,7 @@ import {
   type AppliedBlock,
   blockTimeOf,
   type Chain,
+  encodeEvents,
   encodeReceipts,
   type LedgerHead,
   ledgerHead,
@@ -78,7 +79,11 @@ export class HeaderChain {
   encode({ outcome, receipts }: BlockResults): EncodedResults {
     const salts = requireSaltSource(this.chain, this.state, outcome.height);
     return {
-      ...encodeReceipts(this.schemas, receipts),
+      ...encodeReceipts(
+        this.schemas,
+        receipts,
+        receipts.map((it) => encodeEvents(nodeLedger.registry, it.events)),
+      ),
       receiptDigests: receiptDigests(salts, nodeLedger, receipts),
     };
   }

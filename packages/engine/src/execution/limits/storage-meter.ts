@@ -1,11 +1,12 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 
-import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { type Id, type Nanos, SECOND } from "@touchmark/core";
 import { perCatalog } from "../../records/catalog.ts";
 import { accountUsage, usageOf } from "../../records/identity.ts";
 import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import type { Named } from "../named.ts";
+import type { EncodedEvents } from "../receipt.ts";
 import { Refusal } from "../refusal.ts";
 import type { Ledger, Registry } from "../registry.ts";
 import type { Transaction } from "../transaction.ts";
@@ -44,8 +45,6 @@ const UNCOUNTED: ReadonlySet<number> = new Set(
 const eventCopiesOf = perCatalog(
   ({ manifests }) => new Set(manifests.flatMap((it) => it.eventCopies ?? []).map((it) => it.number)),
 );
-
-const writer = new Writer();
 
 interface MeterDependencies {
   readonly overlay: Overlay;
@@ -110,22 +109,16 @@ export class StorageMeter {
    * Counts the writes since `mark`, the events and the new timers, unless they exceed a limit. The state that staff
    * add counts against their `company`.
    */
-  addResults(
-    mark: number,
-    events: readonly Named[],
-    timers: number,
-    company?: Id<"acct">,
-  ): Refusal | undefined {
+  addResults(mark: number, events: EncodedEvents, timers: number, company?: Id<"acct">): Refusal | undefined {
     const { overlay, registry } = this;
     // A timer is removed when it runs, and no transaction would get its bytes back.
     const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number && !UNCOUNTED.has(it));
     const refusal = growth === 0 ? undefined : this.addState(growth, company ?? this.payer?.account);
     if (refusal !== undefined) return refusal;
 
-    writer.reset();
-    for (const event of events) encodeTo(writer, registry.eventSchema, event);
+    const eventBytes = events.reduce((sum, it) => sum + it.length, 0);
     const copies = growth > 0 ? overlay.growthSince(mark, (it) => this.eventCopies.has(it)) : 0;
-    const indexed = this.indexedBytesFactor * (writer.offset + Math.max(0, growth - copies));
+    const indexed = this.indexedBytesFactor * (eventBytes + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     if (this.payFromImportAllowance(bytes)) return undefined;
 
