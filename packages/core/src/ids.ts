@@ -5,10 +5,10 @@ import {
   fromBech32m,
   toBech32m,
 } from "./bech32m.ts";
-import { binary, branded, type Schema, shaped } from "./codec/index.ts";
+import { binary, branded, type Schema, shaped, Writer } from "./codec/index.ts";
 import { DIGEST_BYTES, type Digest, type Hasher, isDigest, lengthPrefixed, toDigest } from "./hash.ts";
 import type { Brand } from "./util/brand.ts";
-import { byteAt, concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
+import { byteAt, copyBytes, u32ToBytes } from "./util/bytes.ts";
 import { assert, isRejection, type Result, reject } from "./util/errors.ts";
 
 /** The bech32m prefix of an id, such as "acct". Each ledger module chooses its prefixes. */
@@ -48,6 +48,9 @@ export function idSeed(cause: Digest, secret: Uint8Array): Digest {
   return toDigest(seed);
 }
 
+/** Reused for every id, because a preimage is too long for V8 to allocate cheaply. */
+const PREIMAGE = new Writer();
+
 /**
  * W-10: derives the id of a new entity, so that no user can choose it. `seed` identifies the transaction or
  * timer, and `item` distinguishes entities created by the same operation.
@@ -59,8 +62,10 @@ export function deriveId<Kind extends IdKind>(
   opIndex: number,
   item: number,
 ): Id<Kind> {
-  const preimage = concatBytes(ID_TAG, lengthPrefixed(kind), seed, u32ToBytes(opIndex), u32ToBytes(item));
-  return toId(kind, copyBytes(hasher.sha256(preimage), 0, ID_BYTES));
+  const parts = [ID_TAG, lengthPrefixed(kind), seed, u32ToBytes(opIndex), u32ToBytes(item)];
+  PREIMAGE.reset();
+  for (const part of parts) PREIMAGE.append(part);
+  return toId(kind, copyBytes(hasher.sha256(PREIMAGE.view()), 0, ID_BYTES));
 }
 
 export function idToText<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {

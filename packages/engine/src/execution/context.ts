@@ -20,6 +20,7 @@ import {
   type TupleOf,
   toDigest,
   u64ToBytes,
+  withEncoded,
 } from "@touchmark/core";
 import { type Catalog, type ParameterName, type ParameterValue, perCatalog } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
@@ -233,10 +234,8 @@ export class RunContext implements Context {
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
     const value = this.overlay.get(keyspace, key);
-    this.work.chargeRecord(
-      "read",
-      this.work.isPricedBySize(keyspace.value) ? this.overlay.sizeOf(keyspace, key) : 0,
-    );
+    const isMeasured = value !== undefined && this.work.isPricedBySize(keyspace.value);
+    this.work.chargeRead(isMeasured ? this.overlay.sizeOf(keyspace, key) : 0);
     return value;
   }
 
@@ -251,7 +250,7 @@ export class RunContext implements Context {
       throw new AssertionFailed(`keyspace ${keyspace.name} is in no manifest. List it in "keyspaces"`);
     }
     const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
-    this.work.chargeRecord("write", bytes?.length ?? 0);
+    this.work.chargeWrite(bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);
     if (this.validatesOutput) {
       encode(keyspace.value, value);
@@ -460,8 +459,9 @@ export class RunContext implements Context {
    * That is always the secret of the genesis, because a timer outlasts a rotation.
    */
   private timerKey(value: Named, due: Nanos): TimerKey {
-    const bytes = encode(this.registry.timerSchema, value);
-    const id = chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]);
+    const id = withEncoded(this.registry.timerSchema, value, (bytes) =>
+      chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]),
+    );
     return { due, id };
   }
 }

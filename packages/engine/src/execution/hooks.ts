@@ -9,14 +9,24 @@ export interface Hook<Input, Output> {
 }
 
 export function hook<Input, Output = void>(): Hook<Input, Output> {
-  const functions = new Map<HookHandler, (ctx: Context, input: Input) => Output>();
+  type Run = (ctx: Context, input: Input) => Output;
+  const functions = new Map<HookHandler, Run>();
+  /** By a ledger's list of handlers, which is replaced when the custom modules change. */
+  const listed = new WeakMap<readonly HookHandler[], readonly Run[]>();
   return {
     handler(run) {
       const handler = Symbol(run.name);
       functions.set(handler, run);
       return handler;
     },
-    call: (ctx, input) =>
-      ctx.hookHandlers.flatMap((it) => functions.get(it) ?? []).map((run) => run(ctx, input)),
+    call(ctx, input) {
+      const { hookHandlers } = ctx;
+      let runs = listed.get(hookHandlers);
+      if (runs === undefined) {
+        runs = hookHandlers.flatMap((it) => functions.get(it) ?? []);
+        listed.set(hookHandlers, runs);
+      }
+      return runs.map((run) => run(ctx, input));
+    },
   };
 }

@@ -190,7 +190,11 @@ export class Runner {
   /** L-24: the chip signatures that the transactions would verify if they ran now. Does not change the state. */
   signaturesOf(batch: readonly TimedTransaction[]): readonly SignedItem[] {
     const pending = new Map<string, number>();
-    return batch.flatMap((it) => this.collectSignatures(it, pending));
+    const { registry } = this.deps.ledger;
+    const verifiesChip = (op: Named) => registry.operation(op.kind).verifiesChip === true;
+    return batch
+      .filter((it) => it.transaction.ops.some(verifiesChip))
+      .flatMap((it) => this.collectSignatures(it, pending));
   }
 
   /** `pending` has the cost of the batch so far for each account or group, which no quota has counted yet. */
@@ -200,8 +204,7 @@ export class Runner {
   ): readonly SignedItem[] {
     const { context, overlay, ledger } = this.deps;
     const { ops, sender, chainId } = transaction;
-    const verifiesChip = ops.some((op) => ledger.registry.operation(op.kind).verifiesChip === true);
-    if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
+    if (chainId !== context.chain.chainId) return NO_SIGNATURES;
 
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
@@ -357,7 +360,8 @@ interface Failure {
 export function runAll(deps: OperationDependencies, ops: readonly Named[]): Failure | undefined {
   const { context, ledger } = deps;
   context.hasCap = ops.some((it) => it.kind === "pay.cap");
-  for (const [opIndex, op] of ops.entries()) {
+  for (let opIndex = 0; opIndex < ops.length; opIndex++) {
+    const op = must(ops[opIndex], "an operation");
     const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
     if (refusal !== undefined) return { refusal, opIndex: refusal.code === "QUOTA" ? undefined : opIndex };
   }
@@ -389,7 +393,8 @@ function runOperation(
     // I-32: the ledger cannot assess a price, and the other party can enforce the promise.
     if (operation.isDisposal) context.reportGoods({ kind: "effect", effect: "transfer" });
     context.endOperation();
-    assertDeclaredCost(operation, context.staffEffects.slice(earlierEffects));
+    const hasEffects = context.staffEffects.length > earlierEffects;
+    if (hasEffects) assertDeclaredCost(operation, context.staffEffects.slice(earlierEffects));
 
     if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });

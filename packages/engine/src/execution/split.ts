@@ -1,7 +1,6 @@
 /** L-21: divides an amount in proportion to weights. Every payout uses this rounding rule. */
 import { Amount, assert, must } from "@touchmark/core";
 import { BPS } from "../records/fields.ts";
-import { refuse } from "./refusal.ts";
 
 /** A recipient and its weight, usually in basis points. */
 export interface Share<Name> {
@@ -52,9 +51,7 @@ function compareRemainders<Name>(a: Part<Name>, b: Part<Name>): number {
 
 /** `bps` basis points of the amount, rounded to the nearest integer. A half rounds up. */
 export function bpsOf(amount: Amount, bps: number): Amount {
-  const [part] = split(amount, [
-    { name: "part", weight: bps },
-    { name: "rest", weight: BPS - bps },
-  ]);
-  return part?.amount ?? refuse("OVERFLOW");
+  assert(Number.isInteger(bps) && bps >= 0 && bps <= BPS, "basis points must be an integer from 0 to 10,000");
+  const whole = BigInt(BPS);
+  return Amount.of(Number((BigInt(amount) * BigInt(bps) + whole / 2n) / whole));
 }

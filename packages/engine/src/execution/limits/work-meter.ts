@@ -75,9 +75,13 @@ export class WorkMeter {
   }
 
   /** `bytes` is 0 for a record with a flat price. */
-  chargeRecord(step: "read" | "write", bytes: number): void {
-    const { prices } = this;
-    this.charge(prices[step] + Math.floor(bytes / (step === "read" ? prices.readBytes : prices.writeBytes)));
+  chargeRead(bytes: number): void {
+    this.charge(this.prices.read + Math.floor(bytes / this.prices.readBytes));
+  }
+
+  /** `bytes` is 0 for a record with a flat price. */
+  chargeWrite(bytes: number): void {
+    this.charge(this.prices.write + Math.floor(bytes / this.prices.writeBytes));
   }
 }
 
