@@ -1,5 +1,5 @@
 import { Amount } from "@touchmark/core";
-import { split } from "@touchmark/engine";
+import { bpsOf, split } from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
@@ -20,6 +20,13 @@ test("L-21 splits the amounts of the worked example as documented", () => {
 test("L-21 ties between remainders go to the earlier share", () => {
   expect(amounts(1, 5_000, 5_000)).toEqual([1, 0]);
   expect(amounts(5, 1, 1, 1)).toEqual([2, 2, 1]);
+});
+
+test("L-21 a share in basis points rounds a half up, and is exact for the largest amount", () => {
+  const of = (amount: number, bps: number) => bpsOf(Amount.of(amount), bps);
+  expect([of(1, 4_999), of(1, 5_000), of(14_997, 150), of(7, 0)]).toEqual([0, 1, 225, 0]);
+  expect([of(Amount.max, 10_000), of(Amount.max, 5_000)]).toEqual([Amount.max, 2 ** 52]);
+  expect(() => of(1, 10_001)).toThrow("basis points must be an integer");
 });
 
 test("L-21 a zero weight or a zero amount gives zero", () => {

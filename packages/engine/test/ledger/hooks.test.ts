@@ -80,6 +80,9 @@ test("a hook runs only its own handlers that the ledger's modules list, in the o
   };
   send(chainRunning(call, { hooks: [[second, other.handler(() => 0)], [first]] }));
   expect(results).toEqual([12, 11]);
+
+  send(chainRunning(call, { hooks: [[first]] }));
+  expect(results).toEqual([11]);
 });
 
 test("a hook's handler that refuses rolls back the operation", () => {
