@@ -43,6 +43,7 @@ import {
   chainDigestOfParts,
   type Domain,
   type EventDefinition,
+  type HashedEvent,
   type HookHandler,
   type Operation,
   type SaltSource,
@@ -51,9 +52,17 @@ import {
   type Via,
 } from "./module.ts";
 import type { Named } from "./named.ts";
-import { EVENTS_MAX, refusalSchemaOf, toRefusalRecord } from "./receipt.ts";
+import {
+  EVENTS_MAX,
+  type EncodedEvent,
+  type EncodedEvents,
+  encodeEvent,
+  refusalSchemaOf,
+  toRefusalRecord,
+} from "./receipt.ts";
 import { catchRefusal, commonCodes, Refusal, refuse } from "./refusal.ts";
 import type { Ledger, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { eventDigest, eventSalt } from "./salt.ts";
 import type { StaffEffect } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
@@ -101,6 +110,8 @@ export class RunContext implements Context {
   hasCap = false;
   /** Those of the current operation. */
   private readonly goodsReports: GoodsReport[] = [];
+  /** Those of the current transaction or timer, because a salt depends on its cause. */
+  private hashedEvents: Map<Named, HashedEvent> | undefined;
   private readonly overlay: Overlay;
   private readonly registry: Registry;
   private readonly parameters: ParameterCache;
@@ -129,6 +140,7 @@ export class RunContext implements Context {
     this.now = now;
     this.actor = actor;
     this.events = [];
+    this.hashedEvents = undefined;
     this.staffEffects.length = 0;
     this.work.start();
     this.timerChanges = [];
@@ -277,7 +289,7 @@ export class RunContext implements Context {
     return id;
   }
 
-  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
+  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): Named {
     const isDeclared = this.isDryRun || this.declaredEvents.some((it) => it.number === event.number);
     if (!isDeclared) {
       throw new AssertionFailed(
@@ -290,6 +302,27 @@ export class RunContext implements Context {
     const value = { kind: event.name, ...fields };
     if (this.validatesOutput) encode(this.registry.eventSchema, value);
     this.events.push(value);
+    return value;
+  }
+
+  hashEvent(event: Named): HashedEvent {
+    const { bytes } = this.encodeEvent(event);
+    // L-9: a second call hashes again, so that its charge is the same.
+    const digest = eventDigest(this.chain, eventSalt(this.salts, this.cause, bytes), bytes);
+
+    const hashed = { bytes, digest };
+    this.hashedEvents ??= new Map();
+    this.hashedEvents.set(event, hashed);
+    return hashed;
+  }
+
+  /** Call it before the next transaction or timer begins, so that it can reuse the results of `hashEvent`. */
+  encodeEvents(events: readonly Named[]): EncodedEvents {
+    return events.map((it) => this.encodeEvent(it));
+  }
+
+  private encodeEvent(event: Named): EncodedEvent {
+    return this.hashedEvents?.get(event) ?? encodeEvent(this.registry, event);
   }
 
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {

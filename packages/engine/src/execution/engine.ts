@@ -40,7 +40,6 @@ import { settleParameters } from "./limits/settle-parameters.ts";
 import type { Chain, SaltSource } from "./module.ts";
 import {
   type EncodedEvents,
-  encodeEvents,
   encodeReceipts,
   type Receipt,
   type StoredSchemas,
@@ -479,7 +478,7 @@ class Execution {
       if (receipt === undefined) continue;
       this.timerCostLeft -= this.context.work.cost;
       this.receipts.push(receipt);
-      this.events.push(this.encodeOutput(() => encodeEvents(this.options.ledger.registry, receipt.events)));
+      this.events.push(this.encodeOutput(() => this.context.encodeEvents(receipt.events)));
     }
   }
 

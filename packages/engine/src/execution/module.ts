@@ -92,6 +92,12 @@ export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 /** Identifies a function that only its hook can call, so the function keeps its types. */
 export type HookHandler = symbol;
 
+export interface HashedEvent {
+  /** A view of a shared buffer. Copy it to store it. */
+  readonly bytes: Uint8Array;
+  readonly digest: Digest;
+}
+
 /** The state access and execution details available to `run`. */
 export interface Context {
   /** L-9: its functions charge the quota, as do the methods below. */
@@ -151,7 +157,9 @@ export interface Context {
   /** I-23: like `newId`, and starts the record's list of staff actions. Others get one when an operation names them. */
   newTrackedId<Kind extends IdKind>(kind: Kind): Id<Kind>;
   /** The event must be listed in the `events` of the running operation or timer. */
-  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void;
+  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): Named;
+  /** L-31: the encoding and the salted digest that the receipt has for a result of `emit`. Charges two hashes. */
+  hashEvent(event: Named): HashedEvent;
   /** L-10: schedules the timer. Setting it again with the same due time and fields has no effect. */
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
   /** Cancels the timer that was set with the same arguments, if there is one. */

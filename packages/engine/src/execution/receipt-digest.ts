@@ -55,7 +55,9 @@ export function summarise(
   const { kind, refusal } = receipt;
   const cause = kind === "transaction" ? receipt.txid : receipt.id;
   const time = kind === "transaction" ? receipt.time : receipt.due;
-  const events = encodedEvents.map((event) => eventDigest(chain, eventSalt(chain, cause, event), event));
+  const events = encodedEvents.map(
+    ({ bytes, digest }) => digest ?? eventDigest(chain, eventSalt(chain, cause, bytes), bytes),
+  );
   if (refusal === undefined) return { kind, cause, time, refusal, events };
   const bytes = encode(refusalSchemaOf(catalog), refusal);
   const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, bytes), bytes);

@@ -177,11 +177,23 @@ export function storedSchemas(ledger: Ledger) {
 }
 export type StoredSchemas = ReturnType<typeof storedSchemas>;
 
-/** The encodings of one receipt's events. The storage charge, the digests and the stored events all use them. */
-export type EncodedEvents = readonly Uint8Array[];
+/** The storage charge, the digests and the stored event all use one encoding. */
+export interface EncodedEvent {
+  /** A view of a shared buffer. Copy it to keep it. */
+  readonly bytes: Uint8Array;
+  /** L-31: the salted digest, if a handler has already computed it. */
+  readonly digest: Digest | undefined;
+}
 
-export function encodeEvents({ eventSchema }: Registry, events: readonly Named[]): EncodedEvents {
-  return events.map((it) => encodePooled(eventSchema, it));
+/** The events of one receipt. */
+export type EncodedEvents = readonly EncodedEvent[];
+
+export function encodeEvent({ eventSchema }: Registry, event: Named): EncodedEvent {
+  return { bytes: encodePooled(eventSchema, event), digest: undefined };
+}
+
+export function encodeEvents(registry: Registry, events: readonly Named[]): EncodedEvents {
+  return events.map((it) => encodeEvent(registry, it));
 }
 
 const NO_EVENTS: readonly Named[] = [];
@@ -203,8 +215,8 @@ export function encodeReceipts(
   const allEvents: { readonly receipt: number; readonly bytes: Uint8Array }[] = [];
   const headers = receipts.map((receipt, index) => {
     const firstEvent = allEvents.length;
-    for (const bytes of must(events[index], "the events of a receipt"))
-      allEvents.push({ receipt: index, bytes });
+    const own = must(events[index], "the events of a receipt");
+    for (const { bytes } of own) allEvents.push({ receipt: index, bytes });
     return { receipt: withoutEvents(receipt), firstEvent, eventCount: receipt.events.length };
   });
 

@@ -32,7 +32,7 @@ import {
 import { StorageMeter } from "./limits/storage-meter.ts";
 import type { Chain, Operation } from "./module.ts";
 import type { Named } from "./named.ts";
-import { type EncodedEvents, encodeEvents, type Receipt, toRefusalRecord } from "./receipt.ts";
+import { type EncodedEvents, type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Ledger } from "./registry.ts";
@@ -315,7 +315,7 @@ export class Runner {
     { actor, allowance, blockAllowance }: Admission,
     meter: StorageMeter,
   ): TransactionResult {
-    const { context, overlay, ledger } = this.deps;
+    const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.beginTransaction(transaction, time, actor);
@@ -330,7 +330,7 @@ export class Runner {
       return refusedResult(transaction, time, refusal, failed.opIndex);
     }
 
-    const events = this.deps.encodeOutput(() => encodeEvents(ledger.registry, context.events));
+    const events = this.deps.encodeOutput(() => context.encodeEvents(context.events));
     const overQuota = this.deps.encodeOutput(() =>
       meter.addResults(mark, events, context.timersSet, actor.staffRoles && actor.participant),
     );

@@ -116,7 +116,7 @@ export class StorageMeter {
     const refusal = growth === 0 ? undefined : this.addState(growth, company ?? this.payer?.account);
     if (refusal !== undefined) return refusal;
 
-    const eventBytes = events.reduce((sum, it) => sum + it.length, 0);
+    const eventBytes = events.reduce((sum, it) => sum + it.bytes.length, 0);
     const copies = growth > 0 ? overlay.growthSince(mark, (it) => this.eventCopies.has(it)) : 0;
     const indexed = this.indexedBytesFactor * (eventBytes + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;

@@ -15,7 +15,7 @@ import {
   withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest, eventDigest, eventSalt } from "@touchmark/engine";
+import { type ChainHasher, type Context, chainDigest } from "@touchmark/engine";
 
 /** The current hash of a digital thread, as stored in the record of the unit or job. */
 export interface Thread {
@@ -56,13 +56,12 @@ export function appendToThread(
   return { head: withEncoded(preimage, fields, digestOf), seq: seq + 1 };
 }
 
-/** Appends an event that the running transaction or timer emitted. `bytes` is its receipt encoding. */
+/** Appends an event that the running transaction or timer emitted. `digest` comes from `hashEvent`. */
 export function extendThread(
-  { chain, salts, height, now: time, cause }: Context,
+  { chain, height, now: time, cause }: Context,
   thread: Thread,
   kind: string,
-  bytes: Uint8Array,
+  digest: Digest,
 ): Thread {
-  const digest = eventDigest(chain, eventSalt(salts, cause, bytes), bytes);
   return appendToThread(chain, thread, { kind, height, time, cause, digest });
 }

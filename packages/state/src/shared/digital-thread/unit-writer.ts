@@ -2,12 +2,13 @@
  * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
  * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
-import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
+import { type Fields, type Id, type TupleOf } from "@touchmark/core";
 import {
   addDependent,
   type Context,
   type EventDefinition,
   isSameId,
+  type Named,
   removeDependent,
 } from "@touchmark/engine";
 import { certificates } from "../../records/certificates.ts";
@@ -26,19 +27,19 @@ import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
 import { extendThread } from "./running-hash.ts";
 
-/** Emits the event, stores it (U-22) and hashes it into the unit's digital thread. */
+/** Emits the event, stores it (U-22) and hashes it into the unit's digital thread. Returns the event. */
 export function emitUnitEvent<const F extends Fields>(
   ctx: Context,
   event: EventDefinition<F>,
   fields: TupleOf<F> & { readonly unit: Id<"unit"> },
-): void {
-  ctx.emit(event, fields);
+): Named {
+  const emitted = ctx.emit(event, fields);
 
   const unit = ctx.require(units, fields.unit);
   const { height, now: time, cause } = ctx;
-  const bytes = encode(event.schema(), { kind: event.name, ...fields });
-  ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
-  const { head, seq } = extendThread(ctx, unit, event.name, bytes);
+  const { bytes, digest } = ctx.hashEvent(emitted);
+  ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes.slice() });
+  const { head, seq } = extendThread(ctx, unit, event.name, digest);
   ctx.put(units, fields.unit, { ...unit, head, seq });
 
   // Every change of a seal's status is followed by its event.
@@ -48,6 +49,7 @@ export function emitUnitEvent<const F extends Fields>(
       lastChallenge: { height, time, handle: challengeHandle(ctx.chain, cause) },
     });
   }
+  return emitted;
 }
 
 /** U-24: updates the part's entry in its assembly. `changeUnit` continues with the next assembly above. */

@@ -12,7 +12,6 @@ import {
   Quantity,
   type TupleOf,
   text,
-  withEncoded,
 } from "@touchmark/core";
 import {
   acct,
@@ -23,6 +22,7 @@ import {
   type EventDefinition,
   event,
   holds,
+  type Named,
   readersOf,
   releaseHold,
   type TimerName,
@@ -150,20 +150,14 @@ export function emitJobEvent<const F extends Fields>(
   definition: EventDefinition<F>,
   fields: JobEventFields<F>,
 ): void {
-  ctx.emit(definition, fields);
-  extendJobThread(ctx, definition, fields);
+  extendJobThread(ctx, fields.job, ctx.emit(definition, fields));
 }
 
-/** Hashes an event that was already emitted as a unit event into the job's digital thread. */
-export function extendJobThread<const F extends Fields>(
-  ctx: Context,
-  definition: EventDefinition<F>,
-  fields: JobEventFields<F>,
-): void {
-  const job = ctx.require(jobs, fields.job);
-  const kind = definition.name;
-  const extend = (bytes: Uint8Array) => extendThread(ctx, job, kind, bytes);
-  ctx.put(jobs, fields.job, { ...job, ...withEncoded(definition.schema(), { kind, ...fields }, extend) });
+/** Hashes an event that was already emitted into the job's digital thread. */
+export function extendJobThread(ctx: Context, id: Id<"job">, emitted: Named): void {
+  const job = ctx.require(jobs, id);
+  const { head, seq } = extendThread(ctx, job, emitted.kind, ctx.hashEvent(emitted).digest);
+  ctx.put(jobs, id, { ...job, head, seq });
 }
 
 export function changeJob(ctx: Context, id: Id<"job">, change: Partial<Omit<Job, "head" | "seq">>): void {
