@@ -53,9 +53,9 @@ import {
 } from "./module.ts";
 import type { Named } from "./named.ts";
 import {
-  EVENTS_MAX,
   type EncodedEvent,
   type EncodedEvents,
+  EVENTS_MAX,
   encodeEvent,
   refusalSchemaOf,
   toRefusalRecord,

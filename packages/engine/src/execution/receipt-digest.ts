@@ -21,8 +21,8 @@ import { choice } from "../records/fields.ts";
 import { type ChainHasher, chainDigest, chainDigestOfParts, type SaltSource } from "./module.ts";
 import {
   codeSchemaOf,
-  EVENTS_MAX,
   type EncodedEvents,
+  EVENTS_MAX,
   encodeEvents,
   type Receipt,
   refusalSchemaOf,
@@ -59,8 +59,9 @@ export function summarise(
     ({ bytes, digest }) => digest ?? eventDigest(chain, eventSalt(chain, cause, bytes), bytes),
   );
   if (refusal === undefined) return { kind, cause, time, refusal, events };
-  const bytes = encode(refusalSchemaOf(catalog), refusal);
-  const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, bytes), bytes);
+
+  const encoded = encode(refusalSchemaOf(catalog), refusal);
+  const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, encoded), encoded);
   return { kind, cause, time, refusal: { code: refusal.code, details }, events };
 }
 

@@ -29,5 +29,5 @@ export { post, transfer as transferOperation } from "../../src/modules/payments/
 export { CUSTOM_NUMBERS, type CustomRefusalCode } from "../../src/records/custom.ts";
 export { ENGINE_KEYSPACES } from "../../src/records/engine.ts";
 export { engineParameters } from "../../src/records/parameter-definitions.ts";
-export { Overlay } from "../../src/store/overlay.ts";
 export { KeyBytes } from "../../src/store/key-table.ts";
+export { Overlay } from "../../src/store/overlay.ts";

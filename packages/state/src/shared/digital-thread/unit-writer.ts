@@ -2,7 +2,7 @@
  * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
  * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
-import { type Fields, type Id, type TupleOf } from "@touchmark/core";
+import type { Fields, Id, TupleOf } from "@touchmark/core";
 import {
   addDependent,
   type Context,
