@@ -46,7 +46,9 @@ class CountedDatabase extends MemoryStore implements DurableStore {
 
   override get(key: Uint8Array): Uint8Array | undefined {
     count("Database reads");
-    return super.get(key);
+    const value = super.get(key);
+    if (value === undefined) count("Database reads, absent keys");
+    return value;
   }
 
   startWrite(unbuffered: readonly Write[], _syncFirst: readonly string[], buffered?: BufferedWrites): void {

@@ -20,6 +20,7 @@ import {
   type TupleOf,
   toDigest,
   u64ToBytes,
+  withEncoded,
 } from "@touchmark/core";
 import { type Catalog, type ParameterName, type ParameterValue, perCatalog } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
@@ -42,6 +43,7 @@ import {
   chainDigestOfParts,
   type Domain,
   type EventDefinition,
+  type HashedEvent,
   type HookHandler,
   type Operation,
   type SaltSource,
@@ -50,9 +52,17 @@ import {
   type Via,
 } from "./module.ts";
 import type { Named } from "./named.ts";
-import { EVENTS_MAX, refusalSchemaOf, toRefusalRecord } from "./receipt.ts";
+import {
+  type EncodedEvent,
+  type EncodedEvents,
+  EVENTS_MAX,
+  encodeEvent,
+  refusalSchemaOf,
+  toRefusalRecord,
+} from "./receipt.ts";
 import { catchRefusal, commonCodes, Refusal, refuse } from "./refusal.ts";
 import type { Ledger, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { eventDigest, eventSalt } from "./salt.ts";
 import type { StaffEffect } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
@@ -100,6 +110,8 @@ export class RunContext implements Context {
   hasCap = false;
   /** Those of the current operation. */
   private readonly goodsReports: GoodsReport[] = [];
+  /** Those of the current transaction or timer, because a salt depends on its cause. */
+  private hashedEvents: Map<Named, HashedEvent> | undefined;
   private readonly overlay: Overlay;
   private readonly registry: Registry;
   private readonly parameters: ParameterCache;
@@ -128,6 +140,7 @@ export class RunContext implements Context {
     this.now = now;
     this.actor = actor;
     this.events = [];
+    this.hashedEvents = undefined;
     this.staffEffects.length = 0;
     this.work.start();
     this.timerChanges = [];
@@ -233,10 +246,8 @@ export class RunContext implements Context {
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
     const value = this.overlay.get(keyspace, key);
-    this.work.chargeRecord(
-      "read",
-      this.work.isPricedBySize(keyspace.value) ? this.overlay.sizeOf(keyspace, key) : 0,
-    );
+    const isMeasured = value !== undefined && this.work.isPricedBySize(keyspace.value);
+    this.work.chargeRead(isMeasured ? this.overlay.sizeOf(keyspace, key) : 0);
     return value;
   }
 
@@ -251,7 +262,7 @@ export class RunContext implements Context {
       throw new AssertionFailed(`keyspace ${keyspace.name} is in no manifest. List it in "keyspaces"`);
     }
     const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
-    this.work.chargeRecord("write", bytes?.length ?? 0);
+    this.work.chargeWrite(bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);
     if (this.validatesOutput) {
       encode(keyspace.value, value);
@@ -278,7 +289,7 @@ export class RunContext implements Context {
     return id;
   }
 
-  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
+  emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): Named {
     const isDeclared = this.isDryRun || this.declaredEvents.some((it) => it.number === event.number);
     if (!isDeclared) {
       throw new AssertionFailed(
@@ -291,6 +302,27 @@ export class RunContext implements Context {
     const value = { kind: event.name, ...fields };
     if (this.validatesOutput) encode(this.registry.eventSchema, value);
     this.events.push(value);
+    return value;
+  }
+
+  hashEvent(event: Named): HashedEvent {
+    const { bytes } = this.encodeEvent(event);
+    // L-9: a second call hashes again, so that its charge is the same.
+    const digest = eventDigest(this.chain, eventSalt(this.salts, this.cause, bytes), bytes);
+
+    const hashed = { bytes, digest };
+    this.hashedEvents ??= new Map();
+    this.hashedEvents.set(event, hashed);
+    return hashed;
+  }
+
+  /** Call it before the next transaction or timer begins, so that it can reuse the results of `hashEvent`. */
+  encodeEvents(events: readonly Named[]): EncodedEvents {
+    return events.map((it) => this.encodeEvent(it));
+  }
+
+  private encodeEvent(event: Named): EncodedEvent {
+    return this.hashedEvents?.get(event) ?? encodeEvent(this.registry, event);
   }
 
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
@@ -460,8 +492,9 @@ export class RunContext implements Context {
    * That is always the secret of the genesis, because a timer outlasts a rotation.
    */
   private timerKey(value: Named, due: Nanos): TimerKey {
-    const bytes = encode(this.registry.timerSchema, value);
-    const id = chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]);
+    const id = withEncoded(this.registry.timerSchema, value, (bytes) =>
+      chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]),
+    );
     return { due, id };
   }
 }

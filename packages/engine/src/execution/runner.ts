@@ -32,7 +32,7 @@ import {
 import { StorageMeter } from "./limits/storage-meter.ts";
 import type { Chain, Operation } from "./module.ts";
 import type { Named } from "./named.ts";
-import { type Receipt, toRefusalRecord } from "./receipt.ts";
+import { type EncodedEvents, type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Ledger } from "./registry.ts";
@@ -55,6 +55,11 @@ interface RunnerDependencies {
 export interface TimedTransaction {
   readonly time: Nanos;
   readonly transaction: Transaction;
+}
+
+export interface TransactionResult {
+  readonly receipt: Receipt;
+  readonly events: EncodedEvents;
 }
 
 interface Admission {
@@ -131,7 +136,11 @@ export class Runner {
   }
 
   /** `sendersLeft` returns the senders of this transaction and of all later ones in the block. */
-  runTransaction(transaction: Transaction, time: Nanos, sendersLeft: () => readonly Uint8Array[]): Receipt {
+  runTransaction(
+    transaction: Transaction,
+    time: Nanos,
+    sendersLeft: () => readonly Uint8Array[],
+  ): TransactionResult {
     const { context, overlay, recent } = this.deps;
     if (this.work.needsShares) {
       this.work.divideAmong(new Map(sendersLeft().map((it) => this.companyAndRegistrarOf(it))));
@@ -140,7 +149,7 @@ export class Runner {
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId) {
-      return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
+      return refusedResult(transaction, time, new Refusal("WRONG_CHAIN", {}));
     }
 
     recent.quotas.advance(time);
@@ -150,8 +159,8 @@ export class Runner {
     const admission = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
 
     const isRefused = admission instanceof Refusal;
-    const receipt = isRefused
-      ? refusedReceipt(transaction, time, admission)
+    const result = isRefused
+      ? refusedResult(transaction, time, admission)
       : this.runOperations(transaction, time, admission, meter);
 
     // L-9: work is charged even if it was rolled back.
@@ -169,7 +178,7 @@ export class Runner {
 
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, group, cost: isFree ? 0 : cost, time });
-    return receipt;
+    return result;
   }
 
   private companyAndRegistrarOf(sender: Uint8Array): readonly [string, string] {
@@ -181,7 +190,11 @@ export class Runner {
   /** L-24: the chip signatures that the transactions would verify if they ran now. Does not change the state. */
   signaturesOf(batch: readonly TimedTransaction[]): readonly SignedItem[] {
     const pending = new Map<string, number>();
-    return batch.flatMap((it) => this.collectSignatures(it, pending));
+    const { registry } = this.deps.ledger;
+    const verifiesChip = (op: Named) => registry.operation(op.kind).verifiesChip === true;
+    return batch
+      .filter((it) => it.transaction.ops.some(verifiesChip))
+      .flatMap((it) => this.collectSignatures(it, pending));
   }
 
   /** `pending` has the cost of the batch so far for each account or group, which no quota has counted yet. */
@@ -191,8 +204,7 @@ export class Runner {
   ): readonly SignedItem[] {
     const { context, overlay, ledger } = this.deps;
     const { ops, sender, chainId } = transaction;
-    const verifiesChip = ops.some((op) => ledger.registry.operation(op.kind).verifiesChip === true);
-    if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
+    if (chainId !== context.chain.chainId) return NO_SIGNATURES;
 
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
@@ -302,7 +314,7 @@ export class Runner {
     time: Nanos,
     { actor, allowance, blockAllowance }: Admission,
     meter: StorageMeter,
-  ): Receipt {
+  ): TransactionResult {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
@@ -315,20 +327,24 @@ export class Runner {
       overlay.revert(mark);
       const isBlockFull = failed.refusal.code === "QUOTA" && blockAllowance < allowance;
       const refusal = isBlockFull ? new Refusal("BLOCK_FULL", {}) : failed.refusal;
-      return refusedReceipt(transaction, time, refusal, failed.opIndex);
+      return refusedResult(transaction, time, refusal, failed.opIndex);
     }
 
+    const events = this.deps.encodeOutput(() => context.encodeEvents(context.events));
     const overQuota = this.deps.encodeOutput(() =>
-      meter.addResults(mark, context.events, context.timersSet, actor.staffRoles && actor.participant),
+      meter.addResults(mark, events, context.timersSet, actor.staffRoles && actor.participant),
     );
     if (overQuota !== undefined) {
       overlay.revert(mark);
-      return refusedReceipt(transaction, time, overQuota);
+      return refusedResult(transaction, time, overQuota);
     }
 
     this.deps.timers.applyChanges();
     overlay.commit();
-    return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
+    return {
+      receipt: { kind: "transaction", txid, time, refusal: undefined, events: context.events },
+      events,
+    };
   }
 }
 
@@ -344,7 +360,8 @@ interface Failure {
 export function runAll(deps: OperationDependencies, ops: readonly Named[]): Failure | undefined {
   const { context, ledger } = deps;
   context.hasCap = ops.some((it) => it.kind === "pay.cap");
-  for (const [opIndex, op] of ops.entries()) {
+  for (let opIndex = 0; opIndex < ops.length; opIndex++) {
+    const op = must(ops[opIndex], "an operation");
     const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
     if (refusal !== undefined) return { refusal, opIndex: refusal.code === "QUOTA" ? undefined : opIndex };
   }
@@ -376,7 +393,8 @@ function runOperation(
     // I-32: the ledger cannot assess a price, and the other party can enforce the promise.
     if (operation.isDisposal) context.reportGoods({ kind: "effect", effect: "transfer" });
     context.endOperation();
-    assertDeclaredCost(operation, context.staffEffects.slice(earlierEffects));
+    const hasEffects = context.staffEffects.length > earlierEffects;
+    if (hasEffects) assertDeclaredCost(operation, context.staffEffects.slice(earlierEffects));
 
     if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });
@@ -403,7 +421,13 @@ function checkOperation(
   return code === undefined ? undefined : new Refusal(code, {});
 }
 
-function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {
+function refusedResult(
+  transaction: Transaction,
+  time: Nanos,
+  refusal: Refusal,
+  opIndex?: number,
+): TransactionResult {
   const { txid } = transaction;
-  return { kind: "transaction", txid, time, refusal: toRefusalRecord(refusal, opIndex), events: [] };
+  const record = toRefusalRecord(refusal, opIndex);
+  return { receipt: { kind: "transaction", txid, time, refusal: record, events: [] }, events: [] };
 }
