@@ -395,11 +395,7 @@ export class StateStore {
 
 function checkedReader(store: Reader, commitment: TreeCommitment): Reader {
   return {
-    get(key) {
-      const value = store.get(key);
-      commitment.check({ key, value });
-      return value;
-    },
+    get: (key) => commitment.read(key, store),
     *entries(...range) {
       for (const entry of store.entries(...range)) {
         commitment.check(entry);

@@ -80,10 +80,15 @@ export class EntryHasher {
     return this.salt(changes);
   }
 
+  /** The next call of any method may overwrite the result. */
+  positionOf(key: Uint8Array): KeyHash {
+    return this.#positions.get(key);
+  }
+
   /** Adds a change that has d in place of its value hash. Call `salt` once, after the last one. */
   addUnsalted({ key, value }: EntryChange, changes: ChangeList): void {
     const { hasher } = this.#keying;
-    const position = this.#positions.get(key);
+    const position = this.positionOf(key);
     if (value === undefined) changes.remove(position, key);
     else changes.put(position, toValueHash(hasher.sha256(value, this.#spare)), key);
   }

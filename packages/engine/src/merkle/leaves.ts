@@ -84,6 +84,13 @@ export class Leaves extends Rows {
     return at + encodedLeafWords(length);
   }
 
+  hasKeyHash(row: number, keyHash: Uint8Array): boolean {
+    const { bytes } = this;
+    const at = row * BYTES_PER_ROW;
+    for (let i = 0; i < DIGEST_BYTES; i++) if (bytes[at + i] !== keyHash[i]) return false;
+    return true;
+  }
+
   hashesOf(row: number): Leaf {
     const at = row * BYTES_PER_ROW;
     return {

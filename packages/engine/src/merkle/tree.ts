@@ -28,7 +28,7 @@ import { type KeyedLeaf, Leaves } from "./leaves.ts";
 import type { Paging } from "./page-store.ts";
 import { Pager, savedPages } from "./pager.ts";
 import { type PathProof, toPath } from "./proof.ts";
-import { equalDigests, Nodes, ROOT_SLOT, toLeafRow, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
+import { equalDigests, Nodes, ON_DISK, ROOT_SLOT, toLeafRow, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 import { Updater } from "./update.ts";
 
 /** `leaves` loads this many at a time. */
@@ -150,6 +150,22 @@ export class StateTree {
     const ref = this.#walk(keyHash);
     const leaf = ref < 0 ? this.#leaves.hashesOf(toLeafRow(ref)) : undefined;
     return leaf && equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
+  }
+
+  /**
+   * T-17: whether the pages in memory show that the tree has no such leaf. Those pages have been verified against the
+   * root. It reads no page, and returns false if the key's path leaves them.
+   */
+  isKnownAbsent(keyHash: KeyHash): boolean {
+    if (this.#failure !== undefined) return false;
+
+    const { refs } = this.#nodes;
+    let ref = refs[ROOT_SLOT] ?? 0;
+    for (let depth = 0; ref > 0; depth++) {
+      if (ref === ON_DISK) return false;
+      ref = refs[2 * ref + bitAt(keyHash, depth)] ?? 0;
+    }
+    return ref === 0 || !this.#leaves.hasKeyHash(toLeafRow(ref), keyHash);
   }
 
   /** Whether this change would have no effect. This is much faster than `get` for a page that is on disk. */

@@ -159,6 +159,18 @@ export class TreeCommitment implements Commitment {
     };
   }
 
+  /**
+   * T-17: reads an entry from `store`, and checks it. A block skips the store if the tree shows that the entry is
+   * absent, because the database is slowest then. Any other read goes to the store, so that the scrubber finds a stray entry.
+   */
+  read(key: Uint8Array, store: Pick<Reader, "get">): Uint8Array | undefined {
+    if (this.isDeferring && this.tree.isKnownAbsent(this.entries.positionOf(key))) return undefined;
+
+    const value = store.get(key);
+    this.check({ key, value });
+    return value;
+  }
+
   /** T-17: throws unless the tree has this entry. An undefined value must be absent from the tree. */
   check(entry: Write): void {
     if (this.isDeferring) this.entries.addUnsalted(entry, this.deferredReads);
