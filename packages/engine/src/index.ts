@@ -101,6 +101,7 @@ export * from "./records/staff.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export * from "./snapshot/format.ts";
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
+export { previousValue } from "./store/block-write.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export * from "./store/keyspace.ts";
 export { type Rights, type StaffCost, staffAccess } from "./store/rights.ts";

@@ -6,6 +6,7 @@ import { bytesToKey } from "@touchmark/core";
 import { delegations, keys, machines, participants, sessions } from "../records/identity.ts";
 import { CHAIN_PARAMETERS, parameters } from "../records/parameters.ts";
 import { managedAccounts } from "../records/staff.ts";
+import { previousValue } from "../store/block-write.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
@@ -80,10 +81,11 @@ export function admissionChanges(
   before: Pick<Reader, "get">,
   writes: readonly Write[],
 ): readonly Uint8Array[] {
-  return writes.flatMap(({ key, value }) => {
+  return writes.flatMap((write) => {
+    const { key, value } = write;
     const fingerprint = FINGERPRINTS.get(numberOfKey(key));
     if (fingerprint === undefined) return [];
-    const old = before.get(key);
+    const old = previousValue(before, write);
     const isUnchanged = old !== undefined && value !== undefined && fingerprint(old) === fingerprint(value);
     return isUnchanged ? [] : [key];
   });

@@ -10,6 +10,11 @@ export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projectio
  */
 export class CachedRecord {
   readonly value: unknown;
+  /**
+   * Whether a block has written this record, so that the store has exactly its encoding. A record that was loaded
+   * can be stored in an earlier format (W-32).
+   */
+  isWritten = false;
   private size: number | undefined;
   private projectedSize: number | undefined;
   private bytes: Uint8Array | undefined;
@@ -45,6 +50,7 @@ export class CachedRecord {
     if (this.bytes === undefined) format.value.write(writer, this.value);
     else writer.append(this.bytes);
     this.size = writer.offset - start;
+    this.isWritten = true;
   }
 
   /** Frees the encodings of a record that has been written or replaced. The sizes stay known. */

@@ -1,5 +1,6 @@
 /** Turns the entries that a block changed into the block's writes. */
 import { byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
+import { BlockWrite } from "./block-write.ts";
 import type { CachedRecord, RecordFormat } from "./cached-record.ts";
 import type { KeyTable } from "./key-table.ts";
 import { numberOfKey, projectedKey } from "./keyspace.ts";
@@ -12,8 +13,8 @@ export interface Change {
   readonly index: number;
   /** Undefined if the entry was removed. */
   readonly record: CachedRecord | undefined;
-  /** False for a new entry, which has no projections in the store. */
-  readonly wasStored: boolean;
+  /** The record before the block. Undefined for a new entry, which has no projections in the store. */
+  readonly original: CachedRecord | undefined;
 }
 
 /** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
@@ -28,17 +29,19 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (writes === undefined) byKeyspace.set(number, [write]);
     else writes.push(write);
   };
-  const addProjections = ({ space, record, wasStored }: Change, key: Uint8Array): void => {
+  const addProjections = ({ space, record, original }: Change, key: Uint8Array): void => {
     for (const [at, projection] of space.projections?.entries() ?? []) {
-      const write = { key: projectedKey(projection, key), value: record?.projectionsIn(space)?.[at] };
-      if (!wasStored || !isStored(reader, write)) add(write);
+      const target = projectedKey(projection, key);
+      const value = record?.projectionsIn(space)?.[at];
+      const stored = original && reader.get(target);
+      if (!isSameValue(stored, value)) add(new BlockWrite(target, value, stored, space));
     }
   };
 
   changes.forEach((change, i) => {
-    const { space, record } = change;
+    const { space, record, original } = change;
     const key = must(keys[i], "an encoded key");
-    add({ key, value: record && values[i] });
+    add(new BlockWrite(key, record && values[i], original, space));
     if (space.projections !== undefined) addProjections(change, key);
     record?.release();
   });
@@ -55,8 +58,7 @@ function inKeyOrder(byKeyspace: ReadonlyMap<number, Write[]>): readonly Write[] 
   return sorted;
 }
 
-function isStored(reader: Pick<Reader, "get">, { key, value }: Write): boolean {
-  const stored = reader.get(key);
+function isSameValue(stored: Uint8Array | undefined, value: Uint8Array | undefined): boolean {
   return stored === undefined || value === undefined ? stored === value : equalBytes(stored, value);
 }
 

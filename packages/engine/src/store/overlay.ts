@@ -28,8 +28,8 @@ class Table {
   lastIndex = -1;
   /** Incremented by every write and every rollback. */
   revision = 0;
-  /** Maps the index of each entry written in this block to whether the entry already exists in the store. */
-  readonly changed = new Map<number, boolean>();
+  /** Maps the index of each entry written in this block to its record in the store, if it has one. */
+  readonly changed = new Map<number, CachedRecord | undefined>();
   /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
   firstLoads: number[] = [];
 
@@ -187,10 +187,10 @@ export class Overlay implements StateView {
       this.undo.recorder?.push(table.undoOfChanges());
       const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
       assert(isProjectionUsed !== true, "a module must not access a projection");
-      changed.forEach((wasStored, index) => {
+      changed.forEach((original, index) => {
         const record = entries.values[index];
-        if (wasStored || record !== undefined) {
-          changes.push({ space, keys: entries.keys, index, record, wasStored });
+        if (original !== undefined || record !== undefined) {
+          changes.push({ space, keys: entries.keys, index, record, original });
         }
       });
       changed.clear();
@@ -233,7 +233,7 @@ export class Overlay implements StateView {
     this.journal = { table, index, before, written, wasChanged, previous: this.journal };
     this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
-    if (!wasChanged) table.changed.set(index, before !== undefined);
+    if (!wasChanged) table.changed.set(index, before);
     before?.release();
     values[index] = written;
     table.revision++;

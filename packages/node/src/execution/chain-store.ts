@@ -15,6 +15,7 @@ import {
   chainSpace,
   ledgerHead,
   type OpenOptions,
+  previousValue,
   SINGLETON_KEY,
   StateStore,
   viewOf,
@@ -465,10 +466,10 @@ function openOrCreateState(
 
 // N-115: records the previous value of each entry that a block changes. The value at an older height is the
 // one recorded at the first change above that height, or the current value if there is none. Only nodes with
-// `storage.history` pay for this, with one read and one write per changed entry.
+// `storage.history` pay for this, with one write per changed entry.
 
 function historyWrites(source: RecordSource, height: Height, changes: readonly Write[]): readonly Write[] {
-  return changes.map(({ key }) => recordWrite(tables.history, { key, height }, source.get(key)));
+  return changes.map((it) => recordWrite(tables.history, { key: it.key, height }, previousValue(source, it)));
 }
 
 function hasHistory(source: RecordSource): boolean {

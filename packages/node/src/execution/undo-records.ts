@@ -1,7 +1,7 @@
 /** N-453, N-731: what a node needs to return to the states before its last blocks. */
 import { defaultParams } from "@touchmark/consensus";
 import { bytesToKey, Height } from "@touchmark/core";
-import type { Write } from "@touchmark/engine";
+import { previousValue, type Write } from "@touchmark/engine";
 import {
   type RecordSource,
   readRecord,
@@ -23,7 +23,7 @@ export function undoWrites(
   const records: Write[] = [];
   for (let start = 0; start < changes.length; start += UNDO_CHUNK_ENTRIES) {
     const changed = changes.slice(start, start + UNDO_CHUNK_ENTRIES);
-    const previous = changed.map(({ key }) => ({ key, value: source.get(key) }));
+    const previous = changed.map((write) => ({ key: write.key, value: previousValue(source, write) }));
     records.push(recordWrite(tables.undo, { height, chunk: records.length }, previous));
   }
 
