@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Height, must, Nanos, toDigest } from "@touchmark/core";
 import { readRecord, recordWrite, tableKey, tables } from "@touchmark/node/execution/tables";
 import type { LevelStore } from "@touchmark/node/storage/level-store";
-import { headOf, SINGLETON_KEY } from "@touchmark/state";
+import { balances, headOf, SINGLETON_KEY, type Write } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import type { VerifySummary } from "../../src/admin/verify.ts";
@@ -114,6 +114,20 @@ test("N-110 verify rejects correctly executed blocks that have no certificate", 
   const { certifiedTo, difference } = JSON.parse(out) as VerifySummary;
   expect(certifiedTo).toBeLessThanOrEqual(last);
   expect(difference).toEqual({ height: certifiedTo + 1, detail: expect.stringMatching(/no certificate/) });
+});
+
+test.each<[string, (entry: Write) => Write]>([
+  ["stray", ({ key, value }) => ({ key: Uint8Array.of(...key, 0), value })],
+  ["missing", ({ key }) => ({ key, value: undefined })],
+])("N-110 verify finds a %s state entry although the saved tree is intact", async (_, damage) => {
+  const home = await homeWithPayments(1);
+  await alter(home, (store) => {
+    const [balance] = store.entries(balances.number);
+    store.write([damage(must(balance, "a balance"))]);
+  });
+  const { code, err } = await run("verify", "--home", home);
+  expect(code).not.toBe(0);
+  expect(err).toMatch(/^STORE_CORRUPT.*STATE_DAMAGED/s);
 });
 
 test("N-110 --signatures finds a forged transaction that all validators certified", async () => {
