@@ -29,6 +29,7 @@ import {
   keyspace,
   type Module,
   operation,
+  previousValue,
   type Receipt,
   type RefusalCode,
   type RetiredFormats,
@@ -192,6 +193,19 @@ test("L-1021 a record keeps its bytes until a transaction that writes it succeed
   expect([...storedBox(chain).subarray(0, 2)]).toEqual([0xc1, 3]);
   expect(chain.view.get(labels, 0)).toBe("old");
 });
+
+test.each([WRITE, REMOVE])(
+  "W-32 a write's previous value is the stored bytes, in an earlier format or the latest (%i)",
+  (last) => {
+    const chain = upgraded();
+    for (const mode of [READ, WRITE_AND_REFUSE, WRITE, WRITE, last]) {
+      const before = chain.store.pin();
+      send(chain, "box.pack", { mode });
+      const { writes } = must(chain.blocks.at(-1), "a block");
+      expect(writes.map((it) => previousValue(before, it))).toEqual(writes.map((it) => before.get(it.key)));
+    }
+  },
+);
 
 test.each([WRITE, REMOVE])(
   "L-12 the writes and charges for an old record do not depend on the cache (%i)",

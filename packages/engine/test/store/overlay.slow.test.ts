@@ -1,5 +1,5 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
-import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
+import { type Keyspace, keyspace, MemoryStore, previousValue, type Write } from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { Overlay } from "../../src/store/overlay.ts";
@@ -49,6 +49,7 @@ function run(steps: readonly Step[], cacheSize: number): readonly string[] {
     marks = [];
     overlay.commit();
     const writes = overlay.takeChanges();
+    expect(writes.map((it) => previousValue(store, it))).toEqual(writes.map((it) => store.get(it.key)));
     store.write(writes);
     overlay.evict();
     blocks.push(textOf(writes));
@@ -119,6 +120,26 @@ test("L-12 an entry created and removed in one block is not written, and writes 
   overlay.remove(spaceOf(0), 7);
   overlay.commit();
   expect(overlay.takeChanges().map((it) => bytesToHex(it.key))).toEqual(["002803", "0028cd0100", "003400"]);
+});
+
+test("L-12 a write reads its previous value from the store only if an earlier run stored it", () => {
+  const store = new MemoryStore();
+  const reads = vi.spyOn(store, "get");
+  const writeBlock = (overlay: Overlay, n: number) => {
+    // The second write must not take the first one for the previous value.
+    for (const it of [0, n]) overlay.put(spaceOf(0), 1, { n: it });
+    overlay.commit();
+    const writes = overlay.takeChanges();
+    reads.mockClear();
+    const previous = textOf(writes.map((it) => ({ key: it.key, value: previousValue(store, it) })));
+    store.write(writes);
+    return [previous, reads.mock.calls.length];
+  };
+
+  const overlay = new Overlay(store);
+  expect(writeBlock(overlay, 1)).toEqual(["002801=gone", 0]);
+  expect(writeBlock(overlay, 2)).toEqual(["002801=9101", 0]);
+  expect(writeBlock(new Overlay(store), 3)).toEqual(["002801=9102", 1]);
 });
 
 test("L-5 taking the changes during a transaction throws", () => {
