@@ -1,5 +1,4 @@
 import { CachedRecord, type RecordFormat } from "./cached-record.ts";
-import { encodePooled } from "./pooled-encoding.ts";
 import type { Reader, Write } from "./store.ts";
 
 /**
@@ -29,10 +28,7 @@ export class BlockWrite implements Write {
     const replaced = this.#replaced;
     if (!(replaced instanceof CachedRecord)) return replaced;
 
-    // Encoding a record again is faster than keeping its bytes, or reading them from the database.
-    const bytes = replaced.isWritten
-      ? encodePooled(this.#format.value, replaced.value)
-      : before.get(this.key);
+    const bytes = replaced.writtenBytes(this.#format) ?? before.get(this.key);
     this.#replaced = bytes;
     return bytes;
   }

@@ -1,4 +1,5 @@
-import type { Writer } from "@touchmark/core";
+import { encodeTo, type Writer } from "@touchmark/core";
+import type { BlockValues } from "./block-values.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { encodePooled } from "./pooled-encoding.ts";
 
@@ -10,15 +11,13 @@ export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projectio
  */
 export class CachedRecord {
   readonly value: unknown;
-  /**
-   * Whether a block has written this record, so that the store has exactly its encoding. A record that was loaded
-   * can be stored in an earlier format (W-32).
-   */
-  isWritten = false;
   private size: number | undefined;
   private projectedSize: number | undefined;
   private bytes: Uint8Array | undefined;
   private projected: readonly Uint8Array[] | undefined;
+  /** The block that wrote this record, and the record's index in it. Its projections follow it. */
+  private block: BlockValues | undefined;
+  private indexInBlock = 0;
 
   constructor(value: unknown, size: number | undefined, bytes?: Uint8Array) {
     this.value = value;
@@ -47,10 +46,27 @@ export class CachedRecord {
 
   write(writer: Writer, format: RecordFormat): void {
     const start = writer.offset;
-    if (this.bytes === undefined) format.value.write(writer, this.value);
+    if (this.bytes === undefined) encodeTo(writer, format.value, this.value);
     else writer.append(this.bytes);
     this.size = writer.offset - start;
-    this.isWritten = true;
+  }
+
+  markWritten(block: BlockValues, index: number): void {
+    this.block = block;
+    this.indexInBlock = index;
+    this.release();
+  }
+
+  /** The bytes that the store has. Undefined for a loaded record, which can be stored in an earlier format (W-32). */
+  writtenBytes(format: RecordFormat): Uint8Array | undefined {
+    if (this.block === undefined) return undefined;
+    // Encoding a record again is faster than reading it from the database.
+    return this.block.at(this.indexInBlock) ?? encodePooled(format.value, this.value);
+  }
+
+  /** The bytes that the store has for a projection, if a recent block wrote this record. */
+  writtenProjection(at: number): Uint8Array | undefined {
+    return this.block?.at(this.indexInBlock + 1 + at);
   }
 
   /** Frees the encodings of a record that has been written or replaced. The sizes stay known. */

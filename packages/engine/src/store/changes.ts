@@ -1,5 +1,6 @@
 /** Turns the entries that a block changed into the block's writes. */
-import { byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
+import { byteAt, compareBytes, encodeEach, equalBytes, must, Writer } from "@touchmark/core";
+import { BlockValues, type RecentValues } from "./block-values.ts";
 import { BlockWrite } from "./block-write.ts";
 import type { CachedRecord, RecordFormat } from "./cached-record.ts";
 import type { KeyTable } from "./key-table.ts";
@@ -17,10 +18,20 @@ export interface Change {
   readonly original: CachedRecord | undefined;
 }
 
-/** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
-export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "get">): readonly Write[] {
+/** Reused for every block. */
+const VALUES = new Writer();
+
+/**
+ * The writes in ascending key order, including those to projections (L-36). `reader` is the old state, and `recent`
+ * receives the new values.
+ */
+export function encodeChanges(
+  changes: readonly Change[],
+  reader: Pick<Reader, "get">,
+  recent: RecentValues,
+): readonly Write[] {
   const keys = encodeEach(changes, (writer, it) => it.keys.write(writer, it.index));
-  const values = encodeEach(changes, (writer, { space, record }) => record?.write(writer, space));
+  const values = encodeValues(changes);
 
   const byKeyspace = new Map<number, Write[]>();
   const add = (write: Write): void => {
@@ -29,24 +40,46 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (writes === undefined) byKeyspace.set(number, [write]);
     else writes.push(write);
   };
-  const addProjections = ({ space, record, original }: Change, key: Uint8Array): void => {
-    for (const [at, projection] of space.projections?.entries() ?? []) {
-      const target = projectedKey(projection, key);
-      const value = record?.projectionsIn(space)?.[at];
-      const stored = original && reader.get(target);
-      if (!isSameValue(stored, value)) add(new BlockWrite(target, value, stored, space));
-    }
-  };
 
-  changes.forEach((change, i) => {
-    const { space, record, original } = change;
+  changes.forEach(({ space, record, original }, i) => {
     const key = must(keys[i], "an encoded key");
-    add(new BlockWrite(key, record && values[i], original, space));
-    if (space.projections !== undefined) addProjections(change, key);
-    record?.release();
+    add(new BlockWrite(key, record?.writtenBytes(space), original, space));
+
+    space.projections?.forEach((projection, at) => {
+      const target = projectedKey(projection, key);
+      const value = record?.writtenProjection(at);
+      const stored = original && (original.writtenProjection(at) ?? reader.get(target));
+      if (!isSameValue(stored, value)) add(new BlockWrite(target, value, stored, space));
+    });
   });
 
+  // This comes last, because it releases the values of a very large block at once.
+  recent.add(values);
   return inKeyOrder(byKeyspace);
+}
+
+/** Encodes each record followed by its projections, and gives the record its index. */
+function encodeValues(changes: readonly Change[]): BlockValues {
+  const bounds = [0];
+  VALUES.reset();
+  for (const { space, record } of changes) {
+    if (record === undefined) continue;
+    record.write(VALUES, space);
+    bounds.push(VALUES.offset);
+    for (const projection of record.projectionsIn(space) ?? []) {
+      VALUES.append(projection);
+      bounds.push(VALUES.offset);
+    }
+  }
+
+  const values = new BlockValues(VALUES.finish().buffer, new Uint32Array(bounds));
+  let index = 0;
+  for (const { space, record } of changes) {
+    if (record === undefined) continue;
+    record.markWritten(values, index);
+    index += 1 + (space.projections?.length ?? 0);
+  }
+  return values;
 }
 
 function inKeyOrder(byKeyspace: ReadonlyMap<number, Write[]>): readonly Write[] {

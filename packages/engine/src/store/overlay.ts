@@ -1,4 +1,5 @@
 import { assert, must } from "@touchmark/core";
+import { RecentValues } from "./block-values.ts";
 import { CachedRecord } from "./cached-record.ts";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
@@ -80,6 +81,7 @@ export class Overlay implements StateView {
   private journalLength = 0;
   private readonly lookupKey: KeyBytes;
   private readonly undo: UndoLog;
+  private readonly recentValues = new RecentValues();
   private hasBeenFull = false;
   private readFailure: { readonly error: unknown } | undefined;
 
@@ -176,7 +178,8 @@ export class Overlay implements StateView {
    * Returns the writes since the last call, in ascending key order, with each key once. An entry that was
    * created and then removed produces no write.
    *
-   * The caller must store the writes before the next block. They share one buffer, so copy any that you keep.
+   * The caller must store the writes before the next block. They share one buffer, which later blocks also read, so
+   * modify none and copy any that you keep.
    */
   takeChanges(): readonly Write[] {
     assert(this.journalLength === 0, "changes cannot be taken during a transaction");
@@ -195,7 +198,7 @@ export class Overlay implements StateView {
       });
       changed.clear();
     }
-    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) });
+    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) }, this.recentValues);
   }
 
   /**

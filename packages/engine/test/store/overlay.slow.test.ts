@@ -1,7 +1,8 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
-import { type Keyspace, keyspace, MemoryStore, previousValue, type Write } from "@touchmark/engine";
+import { type Keyspace, keyspace, MemoryStore, previousValue, type Write, withProjection } from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
+import { RECENT_VALUES_BYTES_MAX } from "../../src/store/block-values.ts";
 import { Overlay } from "../../src/store/overlay.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
@@ -141,6 +142,40 @@ test("L-12 a write reads its previous value from the store only if an earlier ru
   expect(writeBlock(overlay, 2)).toEqual(["002801=9101", 0]);
   expect(writeBlock(new Overlay(store), 3)).toEqual(["002801=9102", 1]);
 });
+
+test.each([
+  { laterBytes: 1, projectionReads: 0 },
+  { laterBytes: RECENT_VALUES_BYTES_MAX, projectionReads: 2 },
+])(
+  "L-12 L-36 projections and previous values are right after $laterBytes bytes of other values",
+  ({ laterBytes, projectionReads }) => {
+    const small = integer(0, 100);
+    const pairs = keyspace("pairs", 3, small, tuple({ left: small, right: small }), "public");
+    const withLeft = withProjection(pairs, keyspace("left", 1, small, small, "public"), (it) => it.left);
+    const space = withProjection(withLeft, keyspace("right", 2, small, small, "public"), (it) => it.right);
+    const filler = keyspace("filler", 4, small, binary(0, laterBytes), "public");
+    const store = new MemoryStore();
+    const overlay = new Overlay(store);
+    const endBlock = () => {
+      overlay.commit();
+      return overlay.takeChanges();
+    };
+
+    overlay.put(space, 6, { left: 8, right: 9 });
+    overlay.put(space, 7, { left: 1, right: 2 });
+    store.write(endBlock());
+    overlay.put(filler, 0, new Uint8Array(laterBytes));
+    store.write(endBlock());
+
+    const reads = vi.spyOn(store, "get");
+    overlay.put(space, 7, { left: 1, right: 3 });
+    const writes = endBlock();
+    const previous = writes.map((it) => ({ key: it.key, value: previousValue(store, it) }));
+    expect(textOf(writes)).toBe("000207=03 000307=920103");
+    expect(textOf(previous)).toBe("000207=02 000307=920102");
+    expect(reads).toHaveBeenCalledTimes(projectionReads);
+  },
+);
 
 test("L-5 taking the changes during a transaction throws", () => {
   const overlay = new Overlay(new MemoryStore());
