@@ -11,6 +11,8 @@ export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projectio
  */
 export class CachedRecord {
   readonly value: unknown;
+  /** The number of the overlay's write that created this record. Negative for a record that was loaded. */
+  readonly writeNumber: number;
   private size: number | undefined;
   private projectedSize: number | undefined;
   private bytes: Uint8Array | undefined;
@@ -19,7 +21,8 @@ export class CachedRecord {
   private block: BlockValues | undefined;
   private indexInBlock = 0;
 
-  constructor(value: unknown, size: number | undefined, bytes?: Uint8Array) {
+  constructor(value: unknown, size: number | undefined, bytes?: Uint8Array, writeNumber = -1) {
+    this.writeNumber = writeNumber;
     this.value = value;
     this.size = size;
     this.bytes = bytes;

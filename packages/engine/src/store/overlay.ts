@@ -79,6 +79,8 @@ export class Overlay implements StateView {
   private readonly tableByNumber: (Table | undefined)[] = [];
   private journal: UndoRecord | undefined;
   private journalLength = 0;
+  /** Writes are numbered in order. This is the number of the journal's first write. */
+  private committedWrites = 0;
   private readonly lookupKey: KeyBytes;
   private readonly undo: UndoLog;
   private readonly recentValues = new RecentValues();
@@ -109,7 +111,9 @@ export class Overlay implements StateView {
 
   /** The caller must not modify the value afterwards. `bytes` is its encoding, if the caller has that. */
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V, bytes?: Uint8Array): void {
-    this.set(keyspace, key, value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes));
+    const writeNumber = this.committedWrites + this.journalLength;
+    const record = value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes, writeNumber);
+    this.set(keyspace, key, record);
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
@@ -145,31 +149,30 @@ export class Overlay implements StateView {
 
   /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
   growthSince(mark: number, isCounted: (keyspace: number) => boolean): number {
+    const firstWrite = this.committedWrites + mark;
     let growth = 0;
-    // A record that was written and then replaced adds nothing, and measuring it would encode it.
-    const replaced = new Map<CachedRecord, UndoRecord>();
-    let record = this.journal;
+    let entry = this.journal;
     for (let length = this.journalLength; length > mark; length--) {
-      const current = must(record, "a journal entry");
-      const { table, index, before, written, previous } = current;
-      if (isCounted(table.space.number)) {
-        if (written !== undefined) {
-          const wasReplaced = replaced.delete(written);
-          if (!wasReplaced) growth += entryBytes(table, index, written);
-        }
-        if (before !== undefined) replaced.set(before, current);
+      const { table, index, before, written, previous } = must(entry, "a journal entry");
+      entry = previous;
+      if (!isCounted(table.space.number)) continue;
+
+      // A record that was written and then replaced adds nothing, and measuring it would encode it.
+      const isLatest = written === table.entries.values[index];
+      if (isLatest) growth += entryBytes(table, index, written);
+
+      const existedAtMark = before !== undefined && before.writeNumber < firstWrite;
+      if (existedAtMark) {
+        growth -= entryBytes(table, index, before);
+        before.release();
       }
-      record = previous;
-    }
-    for (const [before, { table, index }] of replaced) {
-      growth -= entryBytes(table, index, before);
-      before.release();
     }
     return growth;
   }
 
   /** Makes all writes so far permanent and discards the savepoints. */
   commit(): void {
+    this.committedWrites += this.journalLength;
     this.journal = undefined;
     this.journalLength = 0;
   }

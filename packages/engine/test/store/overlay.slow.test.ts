@@ -1,5 +1,5 @@
-import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
-import { type Keyspace, keyspace, MemoryStore, previousValue, type Write, withProjection } from "@touchmark/engine";
+import { binary, bytesToHex, compareBytes, encode, integer, tuple } from "@touchmark/core";
+import { type Keyspace, keyspace, MemoryStore, previousValue, storeKey, type Write, withProjection } from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { RECENT_VALUES_BYTES_MAX } from "../../src/store/block-values.ts";
@@ -37,6 +37,16 @@ function spaceOf(index: number) {
 
 function textOf(writes: readonly Write[]): string {
   return writes.map((it) => `${bytesToHex(it.key)}=${it.value ? bytesToHex(it.value) : "gone"}`).join(" ");
+}
+
+/** L-56: the size of a whole state, whose keys are "SPACE/KEY". */
+function bytesOf(model: ReadonlyMap<string, number>): number {
+  let bytes = 0;
+  for (const [name, n] of model) {
+    const key = storeKey(spaceOf(0), Number(name.split("/")[1]));
+    bytes += 64 + key.length + encode(value, { n }).length;
+  }
+  return bytes;
 }
 
 /** Runs the steps against an overlay and a reference Map, and returns each block's writes. */
@@ -78,13 +88,16 @@ function run(steps: readonly Step[], cacheSize: number): readonly string[] {
       }
       expect(overlay.get(space, it.key)?.n).toBe(model.get(name));
     }
+    for (const saved of marks) {
+      expect(overlay.growthSince(saved.mark, () => true)).toBe(bytesOf(model) - bytesOf(saved.model));
+    }
   }
   endBlock();
   expect(store.size).toBe(model.size);
   return blocks;
 }
 
-test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", async () => {
+test("L-5, L-12, L-56 reads, growth and previous values match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", async () => {
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const writes = run(steps, 1_000_000);
