@@ -1,9 +1,12 @@
-import { encodeTo, type Writer } from "@touchmark/core";
+import { encodeTo, type Schema, type Writer } from "@touchmark/core";
 import type { BlockValues } from "./block-values.ts";
-import type { Keyspace } from "./keyspace.ts";
+import type { Projection } from "./keyspace.ts";
 import { encodePooled } from "./pooled-encoding.ts";
 
-export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projections">;
+export interface RecordFormat {
+  readonly value: Schema<unknown>;
+  readonly projections?: readonly Projection<unknown>[] | undefined;
+}
 
 /**
  * One immutable value of a state entry. The work meter (L-9), the state quota (L-56) and the block's writes share

@@ -3,6 +3,7 @@ import {
   byteAt,
   type CodecCode,
   concatBytes,
+  copyBytes,
   decode,
   encode,
   type Id,
@@ -109,7 +110,11 @@ export function withProjection<K, V, P>(
 
 /** The key of the projection's entry for the record with this store key. */
 export function projectedKey({ number }: Pick<Projection<unknown>, "number">, key: Uint8Array): Uint8Array {
-  return concatBytes(numberPrefix(number), encodedKeyOf(key));
+  // A projection is never blinded, so the copy is shorter by the marker. The new number replaces its first bytes.
+  const projected = copyBytes(key, Number(isBlindedKey(key)), key.length);
+  projected[0] = number >> 8;
+  projected[1] = number & 255;
+  return projected;
 }
 
 export function storeKey<K>(space: KeyFormat<K>, key: K): Uint8Array {

@@ -1,6 +1,6 @@
 import { assert, must } from "@touchmark/core";
 import { RecentValues } from "./block-values.ts";
-import { CachedRecord } from "./cached-record.ts";
+import { CachedRecord, type RecordFormat } from "./cached-record.ts";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
@@ -20,9 +20,11 @@ interface UndoRecord {
 /** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
 const EVICTED = new CachedRecord(undefined, 0);
 
+type TableFormat = RecordFormat & Pick<Keyspace<unknown, unknown>, "name" | "number" | "key" | "position">;
+
 /** The cached entries of one keyspace. */
 class Table {
-  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projections">;
+  readonly space: TableFormat;
   readonly entries = new KeyCache<CachedRecord | undefined>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
@@ -34,8 +36,9 @@ class Table {
   /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
   firstLoads: number[] = [];
 
-  constructor(space: Table["space"]) {
-    this.space = space;
+  constructor({ name, number, key, value, position = "plain", projections }: TableFormat) {
+    // Keyspaces have many hidden classes, which makes each access slow. These copies all have the same one.
+    this.space = { name, number, key, value, position, projections };
   }
 
   /** Returns a function that makes the entries changed so far load from the store again. */
@@ -75,8 +78,11 @@ export const DEFAULT_CACHE_SIZE = 50_000;
 export class Overlay implements StateView {
   private readonly reader: Pick<Reader, "get">;
   private readonly cacheSize: number;
-  private readonly tables: Table[] = [];
-  private readonly tableByNumber: (Table | undefined)[] = [];
+  /** By keyspace number. No result depends on their order, because a block's writes are sorted. */
+  private readonly tables = new Map<number, Table>();
+  /** The last keyspace that was used, compared by identity. */
+  private lastKeyspace: unknown;
+  private lastTable: Table | undefined;
   private journal: UndoRecord | undefined;
   private journalLength = 0;
   /** Writes are numbered in order. This is the number of the journal's first write. */
@@ -187,11 +193,11 @@ export class Overlay implements StateView {
   takeChanges(): readonly Write[] {
     assert(this.journalLength === 0, "changes cannot be taken during a transaction");
     const changes: Change[] = [];
-    for (const table of this.tables) {
+    for (const table of this.tables.values()) {
       const { space, entries, changed } = table;
       if (changed.size === 0) continue;
       this.undo.recorder?.push(table.undoOfChanges());
-      const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
+      const isProjectionUsed = space.projections?.some((it) => this.tables.has(it.number));
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((original, index) => {
         const record = entries.values[index];
@@ -211,10 +217,10 @@ export class Overlay implements StateView {
    * large ledger are read rarely, and caching their decoded values would slow garbage collection.
    */
   evict(): void {
-    const young = this.tables.reduce((sum, table) => sum + table.entries.size, 0);
+    const young = this.tables.values().reduce((sum, table) => sum + table.entries.size, 0);
     const isFull = young > this.cacheSize / 2;
     this.hasBeenFull ||= isFull;
-    for (const table of this.tables) {
+    for (const table of this.tables.values()) {
       assert(table.changed.size === 0, "unwritten changes must not be evicted");
       for (const index of table.firstLoads) table.entries.values[index] = EVICTED;
       table.firstLoads = [];
@@ -226,13 +232,13 @@ export class Overlay implements StateView {
 
   private recordAt<K>(keyspace: Keyspace<K, unknown>, key: K): CachedRecord | undefined {
     const table = this.tableOf(keyspace);
-    const index = this.indexOf(table, keyspace, key);
+    const index = this.indexOf(table, key);
     return table.entries.values[index];
   }
 
   private set<K>(keyspace: Keyspace<K, unknown>, key: K, written: CachedRecord | undefined): void {
     const table = this.tableOf(keyspace);
-    const index = this.indexOf(table, keyspace, key);
+    const index = this.indexOf(table, key);
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
@@ -246,33 +252,38 @@ export class Overlay implements StateView {
   }
 
   private tableOf<K, V>(keyspace: Keyspace<K, V>): Table {
-    const existing = this.tableByNumber[keyspace.number];
-    if (existing !== undefined) return existing;
-    const created = new Table(keyspace);
-    this.tableByNumber[keyspace.number] = created;
-    this.tables.push(created);
-    return created;
+    if (this.lastTable !== undefined && this.lastKeyspace === keyspace) return this.lastTable;
+
+    let table = this.tables.get(keyspace.number);
+    if (table === undefined) {
+      table = new Table(keyspace);
+      this.tables.set(keyspace.number, table);
+    }
+    this.lastKeyspace = keyspace;
+    this.lastTable = table;
+    return table;
   }
 
-  private indexOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
+  private indexOf(table: Table, key: unknown): number {
     if (table.lastIndex >= 0 && table.lastKey === key) return table.lastIndex;
     const { lookupKey } = this;
-    lookupKey.set(keyspace.number, keyspace.key, key, keyspace.position === "blinded");
+    const { space } = table;
+    lookupKey.set(space.number, space.key, key, space.position === "blinded");
     let index = table.entries.find(lookupKey);
     if (index < 0) {
-      const value = this.load(keyspace);
+      const value = this.load(space);
       index = table.entries.add(lookupKey, value);
       if (this.hasBeenFull && value !== undefined) table.firstLoads.push(index);
-    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(keyspace);
+    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(space);
     table.lastKey = key;
     table.lastIndex = index;
     return index;
   }
 
-  private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): CachedRecord | undefined {
+  private load(space: TableFormat): CachedRecord | undefined {
     return this.read(() => {
       const bytes = this.reader.get(this.lookupKey.copy());
-      return bytes && new CachedRecord(decodeStored(keyspace.value, bytes, keyspace.name), bytes.length);
+      return bytes && new CachedRecord(decodeStored(space.value, bytes, space.name), bytes.length);
     });
   }
 

@@ -1,18 +1,21 @@
 import { type Schema, withEncoded } from "@touchmark/core";
 
-const POOL_BYTES = 16 * 1024;
+const POOL_BYTES = 64 * 1024;
 
 let pool = new Uint8Array();
+/** `pool.buffer` and `pool.subarray` are slower than a variable and a constructor. */
+let memory = pool.buffer;
 let used = 0;
 
 function copyToPool(bytes: Uint8Array): Uint8Array {
   if (used + bytes.length > pool.length) {
     pool = new Uint8Array(Math.max(POOL_BYTES, bytes.length));
+    memory = pool.buffer;
     used = 0;
   }
   pool.set(bytes, used);
   used += bytes.length;
-  return pool.subarray(used - bytes.length, used);
+  return new Uint8Array(memory, used - bytes.length, bytes.length);
 }
 
 /**
