@@ -173,7 +173,10 @@ interface TreeSave {
 export class StateStore {
   readonly store: SnapshotStore;
   readonly commitment: TreeCommitment;
-  /** T-17: checks each state entry against the tree, which must not include a block that the store lacks. */
+  /**
+   * T-17: checks each state entry against the tree, which must not include a block that the store lacks. The node's
+   * own records are not in the tree, and must be read from `store`.
+   */
   readonly reader: Reader;
   /** T-17: whether `open` built the tree again, because its saved pages were missing or damaged. */
   hasRebuiltTree = false;

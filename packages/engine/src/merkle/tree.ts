@@ -28,7 +28,15 @@ import { type KeyedLeaf, Leaves } from "./leaves.ts";
 import type { Paging } from "./page-store.ts";
 import { Pager, savedPages } from "./pager.ts";
 import { type PathProof, toPath } from "./proof.ts";
-import { equalDigests, Nodes, ON_DISK, ROOT_SLOT, toLeafRow, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
+import {
+  equalDigests,
+  Nodes,
+  ON_DISK,
+  ROOT_SLOT,
+  toLeafRow,
+  WORDS_PER_DIGEST,
+  WORDS_PER_ROW,
+} from "./rows.ts";
 import { Updater } from "./update.ts";
 
 /** `leaves` loads this many at a time. */

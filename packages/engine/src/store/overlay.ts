@@ -118,7 +118,8 @@ export class Overlay implements StateView {
   /** The caller must not modify the value afterwards. `bytes` is its encoding, if the caller has that. */
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V, bytes?: Uint8Array): void {
     const writeNumber = this.committedWrites + this.journalLength;
-    const record = value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes, writeNumber);
+    const record =
+      value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes, writeNumber);
     this.set(keyspace, key, record);
   }
 

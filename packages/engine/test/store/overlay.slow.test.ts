@@ -1,5 +1,13 @@
 import { binary, bytesToHex, compareBytes, encode, integer, tuple } from "@touchmark/core";
-import { type Keyspace, keyspace, MemoryStore, previousValue, storeKey, type Write, withProjection } from "@touchmark/engine";
+import {
+  type Keyspace,
+  keyspace,
+  MemoryStore,
+  previousValue,
+  storeKey,
+  type Write,
+  withProjection,
+} from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { RECENT_VALUES_BYTES_MAX } from "../../src/store/block-values.ts";
@@ -150,9 +158,9 @@ test("L-12 a write reads its previous value from the store only if an earlier ru
     return [previous, reads.mock.calls.length];
   };
 
-  const overlay = new Overlay(store);
-  expect(writeBlock(overlay, 1)).toEqual(["002801=gone", 0]);
-  expect(writeBlock(overlay, 2)).toEqual(["002801=9101", 0]);
+  const running = new Overlay(store);
+  expect(writeBlock(running, 1)).toEqual(["002801=gone", 0]);
+  expect(writeBlock(running, 2)).toEqual(["002801=9101", 0]);
   expect(writeBlock(new Overlay(store), 3)).toEqual(["002801=9102", 1]);
 });
 

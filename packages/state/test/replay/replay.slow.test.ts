@@ -14,23 +14,35 @@ test.each(FIXTURES)("L-18 the recorded chain %s replays to the recorded state ro
   expect(firstDivergence(readRecording(join(import.meta.dirname, file)))).toBeUndefined();
 });
 
-test.each(FIXTURES)("T-17 with a node's reader, %s has the same roots, and the stored previous values", (file) => {
-  const recording = readRecording(join(import.meta.dirname, file));
-  const { ledger, blocks } = replayOf(recording);
-  const { chain, state, store } = ledger;
-  const { reader, commitment, recentList } = state;
-  const { blockTimersMax } = recording;
-  const limits = blockTimersMax === undefined ? {} : { blockTimersMax };
-  const engine = new Engine({ ledger: manufacturingLedger, chain, reader, commitment, recentList, ...limits });
+test.each(FIXTURES)(
+  "T-17 with a node's reader, %s has the same roots, and the stored previous values",
+  (file) => {
+    const recording = readRecording(join(import.meta.dirname, file));
+    const { ledger, blocks } = replayOf(recording);
+    const { chain, state, store } = ledger;
+    const { reader, commitment, recentList } = state;
+    const { blockTimersMax } = recording;
+    const limits = blockTimersMax === undefined ? {} : { blockTimersMax };
+    const engine = new Engine({
+      ledger: manufacturingLedger,
+      chain,
+      reader,
+      commitment,
+      recentList,
+      ...limits,
+    });
 
-  const hex = (bytes: Uint8Array | undefined) => bytes && bytesToHex(bytes);
-  for (const block of blocks) {
-    const applied = engine.applyBlock(block);
-    expect(hex(applied.stateRoot.subarray(0, ROOT_PREFIX_BYTES))).toBe(hex(block.root));
-    expect(applied.writes.filter((it) => hex(previousValue(store, it)) !== hex(store.get(it.key)))).toEqual([]);
-    state.write(applied);
-  }
-});
+    const hex = (bytes: Uint8Array | undefined) => bytes && bytesToHex(bytes);
+    for (const block of blocks) {
+      const applied = engine.applyBlock(block);
+      expect(hex(applied.stateRoot.subarray(0, ROOT_PREFIX_BYTES))).toBe(hex(block.root));
+      expect(applied.writes.filter((it) => hex(previousValue(store, it)) !== hex(store.get(it.key)))).toEqual(
+        [],
+      );
+      state.write(applied);
+    }
+  },
+);
 
 test("L-18 a recorded walk replays to the same roots, and a changed block is reported by its height", () => {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-replay-"));
