@@ -136,6 +136,23 @@ test.each<[string, (entry: Write) => Write]>([
   },
 );
 
+test("T-17 a proof and the scrubber find a stray entry although the whole tree is in memory", async () => {
+  const path = join(temporaryDirectory(), "chain");
+  const executor = await BlockExecutor.open(ledger, { path, genesis, sync: false });
+  onTestFinished(() => executor.store.close().catch(() => undefined));
+  const { store } = executeTo(executor, 5).store.state;
+  const strays = [...store.entries(balances.number)].map((it) => ({
+    ...it,
+    key: Uint8Array.of(...it.key, 0),
+  }));
+  store.write(strays);
+  executor.store.flush();
+
+  expect(() => executor.prove(must(strays[0], "a stray entry").key)).toThrow(CORRUPT);
+  scrubOnce(executor);
+  expect(() => requireUndamaged(path)).toThrow(CORRUPT);
+});
+
 const DAMAGE: Readonly<Record<string, (bytes: Buffer, at: number) => Buffer>> = {
   "flipped bit": (bytes, at) => bytes.fill(bytes.readUInt8(at) ^ (1 << (at % 8)), at, at + 1),
   "torn page": (bytes, at) => bytes.fill(0, at, Math.min(bytes.length, at + 512)),
