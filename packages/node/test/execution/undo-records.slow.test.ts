@@ -57,10 +57,12 @@ test.each([0, WHOLE_TREE_BYTES])(
       expect(executor.speculate(candidate, bodies.slice(1))).toBeDefined();
       if (height % 2 === 0) executor.speculate(block, bodies);
 
-      for (const { key, value } of executeNext(executor)) {
+      const previous = executeNext(executor);
+      executor.store.flush();
+      for (const { key, value } of previous) {
         const stored = before.get(key);
         expect(value).toEqual(stored);
-        expect(readRecord(executor.store.state.store, tables.history, { key, height })).toEqual(stored);
+        expect(readRecord(executor.store.database, tables.history, { key, height })).toEqual(stored);
       }
       before.release();
     }
