@@ -1,8 +1,12 @@
-import type { Writer } from "@touchmark/core";
-import type { Keyspace } from "./keyspace.ts";
+import { encodeTo, type Schema, type Writer } from "@touchmark/core";
+import type { BlockValues } from "./block-values.ts";
+import type { Projection } from "./keyspace.ts";
 import { encodePooled } from "./pooled-encoding.ts";
 
-export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projections">;
+export interface RecordFormat {
+  readonly value: Schema<unknown>;
+  readonly projections?: readonly Projection<unknown>[] | undefined;
+}
 
 /**
  * One immutable value of a state entry. The work meter (L-9), the state quota (L-56) and the block's writes share
@@ -10,12 +14,18 @@ export type RecordFormat = Pick<Keyspace<unknown, unknown>, "value" | "projectio
  */
 export class CachedRecord {
   readonly value: unknown;
+  /** The number of the overlay's write that created this record. Negative for a record that was loaded. */
+  readonly writeNumber: number;
   private size: number | undefined;
   private projectedSize: number | undefined;
   private bytes: Uint8Array | undefined;
   private projected: readonly Uint8Array[] | undefined;
+  /** The block that wrote this record, and the record's index in it. Its projections follow it. */
+  private block: BlockValues | undefined;
+  private indexInBlock = 0;
 
-  constructor(value: unknown, size: number | undefined, bytes?: Uint8Array) {
+  constructor(value: unknown, size: number | undefined, bytes?: Uint8Array, writeNumber = -1) {
+    this.writeNumber = writeNumber;
     this.value = value;
     this.size = size;
     this.bytes = bytes;
@@ -42,9 +52,27 @@ export class CachedRecord {
 
   write(writer: Writer, format: RecordFormat): void {
     const start = writer.offset;
-    if (this.bytes === undefined) format.value.write(writer, this.value);
+    if (this.bytes === undefined) encodeTo(writer, format.value, this.value);
     else writer.append(this.bytes);
     this.size = writer.offset - start;
+  }
+
+  markWritten(block: BlockValues, index: number): void {
+    this.block = block;
+    this.indexInBlock = index;
+    this.release();
+  }
+
+  /** The bytes that the store has. Undefined for a loaded record, which can be stored in an earlier format (W-32). */
+  writtenBytes(format: RecordFormat): Uint8Array | undefined {
+    if (this.block === undefined) return undefined;
+    // Encoding a record again is faster than reading it from the database.
+    return this.block.at(this.indexInBlock) ?? encodePooled(format.value, this.value);
+  }
+
+  /** The bytes that the store has for a projection, if a recent block wrote this record. */
+  writtenProjection(at: number): Uint8Array | undefined {
+    return this.block?.at(this.indexInBlock + 1 + at);
   }
 
   /** Frees the encodings of a record that has been written or replaced. The sizes stay known. */

@@ -1,5 +1,6 @@
 import { assert, must } from "@touchmark/core";
-import { CachedRecord } from "./cached-record.ts";
+import { RecentValues } from "./block-values.ts";
+import { CachedRecord, type RecordFormat } from "./cached-record.ts";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
@@ -19,22 +20,25 @@ interface UndoRecord {
 /** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
 const EVICTED = new CachedRecord(undefined, 0);
 
+type TableFormat = RecordFormat & Pick<Keyspace<unknown, unknown>, "name" | "number" | "key" | "position">;
+
 /** The cached entries of one keyspace. */
 class Table {
-  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projections">;
+  readonly space: TableFormat;
   readonly entries = new KeyCache<CachedRecord | undefined>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
   lastIndex = -1;
   /** Incremented by every write and every rollback. */
   revision = 0;
-  /** Maps the index of each entry written in this block to whether the entry already exists in the store. */
-  readonly changed = new Map<number, boolean>();
+  /** Maps the index of each entry written in this block to its record in the store, if it has one. */
+  readonly changed = new Map<number, CachedRecord | undefined>();
   /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
   firstLoads: number[] = [];
 
-  constructor(space: Table["space"]) {
-    this.space = space;
+  constructor({ name, number, key, value, position = "plain", projections }: TableFormat) {
+    // Keyspaces have many hidden classes, which makes each access slow. These copies all have the same one.
+    this.space = { name, number, key, value, position, projections };
   }
 
   /** Returns a function that makes the entries changed so far load from the store again. */
@@ -74,12 +78,18 @@ export const DEFAULT_CACHE_SIZE = 50_000;
 export class Overlay implements StateView {
   private readonly reader: Pick<Reader, "get">;
   private readonly cacheSize: number;
-  private readonly tables: Table[] = [];
-  private readonly tableByNumber: (Table | undefined)[] = [];
+  /** By keyspace number. No result depends on their order, because a block's writes are sorted. */
+  private readonly tables = new Map<number, Table>();
+  /** The last keyspace that was used, compared by identity. */
+  private lastKeyspace: unknown;
+  private lastTable: Table | undefined;
   private journal: UndoRecord | undefined;
   private journalLength = 0;
+  /** Writes are numbered in order. This is the number of the journal's first write. */
+  private committedWrites = 0;
   private readonly lookupKey: KeyBytes;
   private readonly undo: UndoLog;
+  private readonly recentValues = new RecentValues();
   private hasBeenFull = false;
   private readFailure: { readonly error: unknown } | undefined;
 
@@ -107,7 +117,10 @@ export class Overlay implements StateView {
 
   /** The caller must not modify the value afterwards. `bytes` is its encoding, if the caller has that. */
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V, bytes?: Uint8Array): void {
-    this.set(keyspace, key, value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes));
+    const writeNumber = this.committedWrites + this.journalLength;
+    const record =
+      value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes, writeNumber);
+    this.set(keyspace, key, record);
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
@@ -143,31 +156,30 @@ export class Overlay implements StateView {
 
   /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
   growthSince(mark: number, isCounted: (keyspace: number) => boolean): number {
+    const firstWrite = this.committedWrites + mark;
     let growth = 0;
-    // A record that was written and then replaced adds nothing, and measuring it would encode it.
-    const replaced = new Map<CachedRecord, UndoRecord>();
-    let record = this.journal;
+    let entry = this.journal;
     for (let length = this.journalLength; length > mark; length--) {
-      const current = must(record, "a journal entry");
-      const { table, index, before, written, previous } = current;
-      if (isCounted(table.space.number)) {
-        if (written !== undefined) {
-          const wasReplaced = replaced.delete(written);
-          if (!wasReplaced) growth += entryBytes(table, index, written);
-        }
-        if (before !== undefined) replaced.set(before, current);
+      const { table, index, before, written, previous } = must(entry, "a journal entry");
+      entry = previous;
+      if (!isCounted(table.space.number)) continue;
+
+      // A record that was written and then replaced adds nothing, and measuring it would encode it.
+      const isLatest = written === table.entries.values[index];
+      if (isLatest) growth += entryBytes(table, index, written);
+
+      const existedAtMark = before !== undefined && before.writeNumber < firstWrite;
+      if (existedAtMark) {
+        growth -= entryBytes(table, index, before);
+        before.release();
       }
-      record = previous;
-    }
-    for (const [before, { table, index }] of replaced) {
-      growth -= entryBytes(table, index, before);
-      before.release();
     }
     return growth;
   }
 
   /** Makes all writes so far permanent and discards the savepoints. */
   commit(): void {
+    this.committedWrites += this.journalLength;
     this.journal = undefined;
     this.journalLength = 0;
   }
@@ -176,26 +188,27 @@ export class Overlay implements StateView {
    * Returns the writes since the last call, in ascending key order, with each key once. An entry that was
    * created and then removed produces no write.
    *
-   * The caller must store the writes before the next block. They share one buffer, so copy any that you keep.
+   * The caller must store the writes before the next block. They share one buffer, which later blocks also read, so
+   * modify none and copy any that you keep.
    */
   takeChanges(): readonly Write[] {
     assert(this.journalLength === 0, "changes cannot be taken during a transaction");
     const changes: Change[] = [];
-    for (const table of this.tables) {
+    for (const table of this.tables.values()) {
       const { space, entries, changed } = table;
       if (changed.size === 0) continue;
       this.undo.recorder?.push(table.undoOfChanges());
-      const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
+      const isProjectionUsed = space.projections?.some((it) => this.tables.has(it.number));
       assert(isProjectionUsed !== true, "a module must not access a projection");
-      changed.forEach((wasStored, index) => {
+      changed.forEach((original, index) => {
         const record = entries.values[index];
-        if (wasStored || record !== undefined) {
-          changes.push({ space, keys: entries.keys, index, record, wasStored });
+        if (original !== undefined || record !== undefined) {
+          changes.push({ space, keys: entries.keys, index, record, original });
         }
       });
       changed.clear();
     }
-    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) });
+    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) }, this.recentValues);
   }
 
   /**
@@ -205,10 +218,10 @@ export class Overlay implements StateView {
    * large ledger are read rarely, and caching their decoded values would slow garbage collection.
    */
   evict(): void {
-    const young = this.tables.reduce((sum, table) => sum + table.entries.size, 0);
+    const young = this.tables.values().reduce((sum, table) => sum + table.entries.size, 0);
     const isFull = young > this.cacheSize / 2;
     this.hasBeenFull ||= isFull;
-    for (const table of this.tables) {
+    for (const table of this.tables.values()) {
       assert(table.changed.size === 0, "unwritten changes must not be evicted");
       for (const index of table.firstLoads) table.entries.values[index] = EVICTED;
       table.firstLoads = [];
@@ -220,53 +233,58 @@ export class Overlay implements StateView {
 
   private recordAt<K>(keyspace: Keyspace<K, unknown>, key: K): CachedRecord | undefined {
     const table = this.tableOf(keyspace);
-    const index = this.indexOf(table, keyspace, key);
+    const index = this.indexOf(table, key);
     return table.entries.values[index];
   }
 
   private set<K>(keyspace: Keyspace<K, unknown>, key: K, written: CachedRecord | undefined): void {
     const table = this.tableOf(keyspace);
-    const index = this.indexOf(table, keyspace, key);
+    const index = this.indexOf(table, key);
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
     this.journal = { table, index, before, written, wasChanged, previous: this.journal };
     this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
-    if (!wasChanged) table.changed.set(index, before !== undefined);
+    if (!wasChanged) table.changed.set(index, before);
     before?.release();
     values[index] = written;
     table.revision++;
   }
 
   private tableOf<K, V>(keyspace: Keyspace<K, V>): Table {
-    const existing = this.tableByNumber[keyspace.number];
-    if (existing !== undefined) return existing;
-    const created = new Table(keyspace);
-    this.tableByNumber[keyspace.number] = created;
-    this.tables.push(created);
-    return created;
+    if (this.lastTable !== undefined && this.lastKeyspace === keyspace) return this.lastTable;
+
+    let table = this.tables.get(keyspace.number);
+    if (table === undefined) {
+      table = new Table(keyspace);
+      this.tables.set(keyspace.number, table);
+    }
+    this.lastKeyspace = keyspace;
+    this.lastTable = table;
+    return table;
   }
 
-  private indexOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
+  private indexOf(table: Table, key: unknown): number {
     if (table.lastIndex >= 0 && table.lastKey === key) return table.lastIndex;
     const { lookupKey } = this;
-    lookupKey.set(keyspace.number, keyspace.key, key, keyspace.position === "blinded");
+    const { space } = table;
+    lookupKey.set(space.number, space.key, key, space.position === "blinded");
     let index = table.entries.find(lookupKey);
     if (index < 0) {
-      const value = this.load(keyspace);
+      const value = this.load(space);
       index = table.entries.add(lookupKey, value);
       if (this.hasBeenFull && value !== undefined) table.firstLoads.push(index);
-    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(keyspace);
+    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(space);
     table.lastKey = key;
     table.lastIndex = index;
     return index;
   }
 
-  private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): CachedRecord | undefined {
+  private load(space: TableFormat): CachedRecord | undefined {
     return this.read(() => {
       const bytes = this.reader.get(this.lookupKey.copy());
-      return bytes && new CachedRecord(decodeStored(keyspace.value, bytes, keyspace.name), bytes.length);
+      return bytes && new CachedRecord(decodeStored(space.value, bytes, space.name), bytes.length);
     });
   }
 

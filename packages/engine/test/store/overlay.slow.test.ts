@@ -1,7 +1,16 @@
-import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
-import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
+import { binary, bytesToHex, compareBytes, encode, integer, tuple } from "@touchmark/core";
+import {
+  type Keyspace,
+  keyspace,
+  MemoryStore,
+  previousValue,
+  storeKey,
+  type Write,
+  withProjection,
+} from "@touchmark/engine";
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
+import { RECENT_VALUES_BYTES_MAX } from "../../src/store/block-values.ts";
 import { Overlay } from "../../src/store/overlay.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
@@ -38,6 +47,16 @@ function textOf(writes: readonly Write[]): string {
   return writes.map((it) => `${bytesToHex(it.key)}=${it.value ? bytesToHex(it.value) : "gone"}`).join(" ");
 }
 
+/** L-56: the size of a whole state, whose keys are "SPACE/KEY". */
+function bytesOf(model: ReadonlyMap<string, number>): number {
+  let bytes = 0;
+  for (const [name, n] of model) {
+    const key = storeKey(spaceOf(0), Number(name.split("/")[1]));
+    bytes += 64 + key.length + encode(value, { n }).length;
+  }
+  return bytes;
+}
+
 /** Runs the steps against an overlay and a reference Map, and returns each block's writes. */
 function run(steps: readonly Step[], cacheSize: number): readonly string[] {
   const store = new MemoryStore();
@@ -49,6 +68,7 @@ function run(steps: readonly Step[], cacheSize: number): readonly string[] {
     marks = [];
     overlay.commit();
     const writes = overlay.takeChanges();
+    expect(writes.map((it) => previousValue(store, it))).toEqual(writes.map((it) => store.get(it.key)));
     store.write(writes);
     overlay.evict();
     blocks.push(textOf(writes));
@@ -76,13 +96,16 @@ function run(steps: readonly Step[], cacheSize: number): readonly string[] {
       }
       expect(overlay.get(space, it.key)?.n).toBe(model.get(name));
     }
+    for (const saved of marks) {
+      expect(overlay.growthSince(saved.mark, () => true)).toBe(bytesOf(model) - bytesOf(saved.model));
+    }
   }
   endBlock();
   expect(store.size).toBe(model.size);
   return blocks;
 }
 
-test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", async () => {
+test("L-5, L-12, L-56 reads, growth and previous values match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", async () => {
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const writes = run(steps, 1_000_000);
@@ -120,6 +143,60 @@ test("L-12 an entry created and removed in one block is not written, and writes 
   overlay.commit();
   expect(overlay.takeChanges().map((it) => bytesToHex(it.key))).toEqual(["002803", "0028cd0100", "003400"]);
 });
+
+test("L-12 a write reads its previous value from the store only if an earlier run stored it", () => {
+  const store = new MemoryStore();
+  const reads = vi.spyOn(store, "get");
+  const writeBlock = (overlay: Overlay, n: number) => {
+    // The second write must not take the first one for the previous value.
+    for (const it of [0, n]) overlay.put(spaceOf(0), 1, { n: it });
+    overlay.commit();
+    const writes = overlay.takeChanges();
+    reads.mockClear();
+    const previous = textOf(writes.map((it) => ({ key: it.key, value: previousValue(store, it) })));
+    store.write(writes);
+    return [previous, reads.mock.calls.length];
+  };
+
+  const running = new Overlay(store);
+  expect(writeBlock(running, 1)).toEqual(["002801=gone", 0]);
+  expect(writeBlock(running, 2)).toEqual(["002801=9101", 0]);
+  expect(writeBlock(new Overlay(store), 3)).toEqual(["002801=9102", 1]);
+});
+
+test.each([
+  { laterBytes: 1, projectionReads: 0 },
+  { laterBytes: RECENT_VALUES_BYTES_MAX, projectionReads: 2 },
+])(
+  "L-12 L-36 projections and previous values are right after $laterBytes bytes of other values",
+  ({ laterBytes, projectionReads }) => {
+    const small = integer(0, 100);
+    const pairs = keyspace("pairs", 3, small, tuple({ left: small, right: small }), "public");
+    const withLeft = withProjection(pairs, keyspace("left", 1, small, small, "public"), (it) => it.left);
+    const space = withProjection(withLeft, keyspace("right", 2, small, small, "public"), (it) => it.right);
+    const filler = keyspace("filler", 4, small, binary(0, laterBytes), "public");
+    const store = new MemoryStore();
+    const overlay = new Overlay(store);
+    const endBlock = () => {
+      overlay.commit();
+      return overlay.takeChanges();
+    };
+
+    overlay.put(space, 6, { left: 8, right: 9 });
+    overlay.put(space, 7, { left: 1, right: 2 });
+    store.write(endBlock());
+    overlay.put(filler, 0, new Uint8Array(laterBytes));
+    store.write(endBlock());
+
+    const reads = vi.spyOn(store, "get");
+    overlay.put(space, 7, { left: 1, right: 3 });
+    const writes = endBlock();
+    const previous = writes.map((it) => ({ key: it.key, value: previousValue(store, it) }));
+    expect(textOf(writes)).toBe("000207=03 000307=920103");
+    expect(textOf(previous)).toBe("000207=02 000307=920102");
+    expect(reads).toHaveBeenCalledTimes(projectionReads);
+  },
+);
 
 test("L-5 taking the changes during a transaction throws", () => {
   const overlay = new Overlay(new MemoryStore());
