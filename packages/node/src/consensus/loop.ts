@@ -48,6 +48,7 @@ import { VIEW_CHANGES_MAX } from "@touchmark/light";
 import type { Clock } from "../clock/clock.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { CommitteeRegistry, PeerHeights } from "./committees.ts";
+import { EarlyMessages } from "./early-messages.ts";
 import type {
   AsyncMessageVerifier,
   ExecutedReport,
@@ -154,6 +155,10 @@ export class ConsensusLoop {
   private truncation: Truncation | undefined;
   private wakeTimer: NodeJS.Timeout | undefined;
   private executedHeight = 0;
+  /** The latest height that the replica has delivered or adopted. The replay ends when the executor reports it. */
+  private deliveredHeight = 0;
+  /** Undefined after the replay. */
+  private early: EarlyMessages | undefined = new EarlyMessages();
   private running = false;
 
   constructor(config: ReplicaConfig, ownKey: PeerKey, options: ConsensusLoopOptions) {
@@ -211,11 +216,13 @@ export class ConsensusLoop {
       return { ...it, checkpoint: { ...it.checkpoint, retained: it.checkpoint.retained.filter(isUsable) } };
     });
     this.step({ kind: "start", recovered: { ...recovered, records, admission: this.admission } });
+    if (this.deliveredHeight === 0) this.receiveEarlyMessages();
   }
 
   /** Nothing is sent after this call. Records already appended to the WAL still become durable. */
   stop(): void {
     this.running = false;
+    this.early = undefined;
     clearTimeout(this.wakeTimer);
   }
 
@@ -238,6 +245,9 @@ export class ConsensusLoop {
 
   /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
   receive(from: PeerKey, bytes: Uint8Array): void {
+    if (this.early !== undefined && isAgreementMessage(bytes)) {
+      this.early.add(from, bytes, this.options.clock.now());
+    }
     if (!this.running) return;
 
     const decoded = decode(messageSchema, bytes);
@@ -272,6 +282,16 @@ export class ConsensusLoop {
       this.peerHeights.record(from, message.height);
     }
     void this.accept(from, verified);
+  }
+
+  /**
+   * N-622: during the replay, the replica discards the votes of the current height as too far ahead. A stalled chain
+   * would otherwise wait for their next retransmission.
+   */
+  private receiveEarlyMessages(): void {
+    const messages = this.early?.recent(this.options.clock.now()) ?? [];
+    this.early = undefined;
+    for (const { from, bytes } of messages) this.receive(from, bytes);
   }
 
   /**
@@ -414,6 +434,7 @@ export class ConsensusLoop {
     listener.executed(report);
     this.step({ kind: "executed", executed: { ...report, admission: this.admission } });
     this.truncate();
+    if (report.height >= this.deliveredHeight) this.receiveEarlyMessages();
   }
 
   private perform(effect: Effect): void {
@@ -445,11 +466,13 @@ export class ConsensusLoop {
         this.committees.registerAhead(effect.epoch, effect.validators);
         break;
       case "adopt":
+        this.deliveredHeight = effect.finality.height;
         this.committees.adopt(effect.finality.epoch, effect.validators, effect.version);
         this.committees.finalized(effect.finality);
         this.whenDurable(() => executor.adopt(effect.finality));
         break;
       case "deliver":
+        this.deliveredHeight = effect.block.height;
         this.deliver(effect.block);
         break;
       case "speculate":
@@ -641,6 +664,11 @@ export class ConsensusLoop {
       for (const key of this.options.snapshots?.witnesses ?? []) this.options.peers.send(key, bytes);
     }
   }
+}
+
+function isAgreementMessage(bytes: Uint8Array): boolean {
+  const decoded = decode(messageSchema, bytes);
+  return !isRejection(decoded) && AGREEMENT_KINDS.has(decoded.kind);
 }
 
 /** The certificates with which the message can advance a replica that is catching up. */

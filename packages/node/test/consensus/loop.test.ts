@@ -37,7 +37,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
-import { until } from "../p2p/nodes.ts";
+import { turns, until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
 
@@ -228,6 +228,53 @@ test("N-1, P-7 a crashed loop recovers from its WAL while the others keep runnin
   const common = Math.min(...validators.map((it) => it.executor.height));
   const roots = new Set(validators.map((it) => bytesToHex(must(it.executor.roots[common], "root"))));
   expect(roots.size).toBe(1);
+});
+
+/** Restarts a validator that has executed a block. Its clock stands still, so no timer expires. */
+async function restartAtFixedTime() {
+  validators = createValidators();
+  for (const validator of validators) validator.start();
+  submit(1, "before the restart");
+  await until(() => validators.every((it) => it.final > 0));
+  for (const validator of validators) validator.loop.stop();
+
+  const restarted = must(validators[0], "a validator");
+  const clock = { time: processClock.now(), now: () => clock.time };
+  restarted.clock = clock;
+  restarted.others = [];
+  // The frames and results that are still in flight must reach the old loop.
+  await turns(10);
+  return { restarted, clock, records: restarted.crash(), peer: must(validators[1], "a peer").key };
+}
+
+function forgedPrepare(): Uint8Array {
+  const record = voteOf(1_000);
+  if (record.kind !== "sent") throw new Error("expected a vote");
+  return encode(message, record.message);
+}
+
+test("N-622 a vote that arrives before the replica starts is verified once, after the replay", async () => {
+  const { restarted, records, peer } = await restartAtFixedTime();
+
+  restarted.loop.receive(peer, forgedPrepare());
+  restarted.start(records);
+  expect(restarted.rejections).toEqual([]);
+
+  await until(() => restarted.rejections.length > 0);
+  expect(restarted.rejections).toHaveLength(1);
+  expect(restarted.faults).toEqual(["SIGNATURE"]);
+});
+
+test("N-622 an early message is discarded if it is 2 s old at the end of the replay", async () => {
+  const { restarted, clock, records, peer } = await restartAtFixedTime();
+
+  restarted.loop.receive(peer, forgedPrepare());
+  clock.time = Nanos.of(clock.time + 2n * SECOND);
+  restarted.loop.receive(peer, forgedPrepare());
+  restarted.start(records);
+
+  await until(() => restarted.rejections.length > 0);
+  expect(restarted.rejections).toHaveLength(1);
 });
 
 test("N-538 a loop knows the highest height whose result it has signed, also after a restart", () => {
