@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
-import { createServer } from "node:net";
+import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { adminSocketPath, readLine } from "@touchmark/client/native";
-import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { TestUser } from "./support/test-io.ts";
 
@@ -14,18 +14,24 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-/** Serves a fake admin socket in the user's home and returns the requests that it receives. */
-async function serveAdminSocket(respond: (body: string) => object): Promise<string[]> {
+/** Serves a fake admin socket in the user's home and returns the requests that it receives. Undefined is no response. */
+async function serveAdminSocket(respond: (body: string) => object | undefined): Promise<string[]> {
   const requests: string[] = [];
+  const unanswered: Socket[] = [];
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     void readLine(socket, 1_000).then((line) => {
       requests.push(line);
-      socket.end(`${JSON.stringify(respond(line))}\n`);
+      const response = respond(line);
+      if (response === undefined) unanswered.push(socket);
+      else socket.end(`${JSON.stringify(response)}\n`);
     });
   });
   mkdirSync(join(user.directory, "data"), { recursive: true });
   await new Promise<void>((resolve) => server.listen(adminSocketPath(user.directory), resolve));
-  onTestFinished(() => void server.close());
+  onTestFinished(() => {
+    for (const socket of unanswered) socket.destroy();
+    server.close();
+  });
   return requests;
 }
 
@@ -69,6 +75,21 @@ test("a failed command and a stopped node are reported with distinct exit codes"
   expect(failed.err).toContain("192.0.2.7 has no ban");
   expect(await admin("log-level", "loud")).toMatchObject({ code: EXIT.usage });
   expect(await admin("ban", "192.0.2.7", "--for", "never")).toMatchObject({ code: EXIT.usage });
+});
+
+test("status waits 10 s for a frozen node unless --timeout is given, and points to the doctor", async () => {
+  await serveAdminSocket(() => undefined);
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  const shortened = vi.spyOn(AbortSignal, "timeout").mockImplementation(() => timeout(500));
+  onTestFinished(() => shortened.mockRestore());
+
+  const { code, err } = await admin("status");
+
+  expect(code).toBe(EXIT.unreachable);
+  expect(err).toContain("is running, but is frozen or overloaded: it did not respond within 10 s.");
+  expect(err).toContain("touchmark node doctor --home");
+  expect((await admin("status", "--timeout", "1m")).err).toContain("within 60 s.");
+  expect((await admin("reindex")).err).toContain("within 30 s.");
 });
 
 test("status shows why a node is paused, and an unknown estimate", async () => {

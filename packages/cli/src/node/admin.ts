@@ -14,6 +14,8 @@ const DEFAULT_BAN = "1h";
 const BAN_MAX = Duration.of(7n * DAY);
 const PROFILE_SECONDS = "10";
 const PROFILE_SECONDS_MAX = 300;
+/** A node reports its status from memory, so a longer wait means that it is frozen or overloaded. */
+const STATUS_TIMEOUT_MS = 10_000;
 const MS_PER_SECOND = 1_000;
 const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "silent"];
 
@@ -91,9 +93,16 @@ function stateOf(progress: JsonObject | undefined, quorumMargin: unknown): strin
 const statusCommand = command("node admin status", {
   summary:
     "Show whether the node is running or paused, what a stuck height waits for, which validators do not vote, its free disk space and the days until each disk is full",
+  details: `It waits ${STATUS_TIMEOUT_MS / MS_PER_SECOND} s for the node, unless --timeout is given.`,
   examples: ["node admin status --home net/node-0"],
 }).onSession(async (session) => {
-  const { ok: _, ...status } = await callAdmin(session, { kind: "status" }, "Check the node's log.");
+  const timeoutMs = session.options.timeout === undefined ? STATUS_TIMEOUT_MS : session.timeoutMs;
+  const { ok: _, ...status } = await callAdmin(
+    session,
+    { kind: "status" },
+    "Check the node's log.",
+    timeoutMs,
+  );
   const { out } = session;
   if (session.isJson) return out.record(status);
 
