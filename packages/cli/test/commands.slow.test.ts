@@ -210,7 +210,7 @@ describe("queries", () => {
     [["chain", "validators"], "MEMBER"],
     [["chain", "peers"], "inbound"],
     [["chain", "peers"], "role"],
-    [["chain", "clocks"], "-0 ms"],
+    [["chain", "clocks"], " 0 ms"],
     [["chain", "clocks", "--json"], '"offset":-42'],
     [["pay", "balance", ACCOUNT], "No balances"],
   ])("%j prints readable output", async (argv, expected) => {
@@ -220,6 +220,11 @@ describe("queries", () => {
       err: "",
       out: expected,
     });
+  });
+
+  test.each(["peers", "clocks"])("chain %s has the name first in a table, and last in CSV", async (verb) => {
+    expect((await user.run("chain", verb)).out).toMatch(/^name +key /);
+    expect((await user.run("chain", verb, "--csv")).out).toMatch(/^\W*key,.*,name\r?$/m);
   });
 
   test("--json prints one complete object per line", async () => {

@@ -10,10 +10,13 @@ import { TestUser } from "./support/test-io.ts";
 
 let user: TestUser;
 let devnet: string;
+/** The kinds of the admin requests that the nodes have answered. */
+let answered: string[];
 
 beforeEach(async () => {
   user = await new TestUser().start();
   devnet = join(user.directory, "devnet");
+  answered = [];
 
   // As `touchmark devnet` saves it in the default home.
   const networks = { devnet: { nodes: [user.url], home: devnet } };
@@ -40,6 +43,7 @@ async function addNode(
   const respond = async (socket: Socket) => {
     const [line] = await once(socket, "data");
     const { kind } = JSON.parse(`${line}`);
+    answered.push(kind);
     const response = await fetch(`${user.url}/v1/${kind}`);
     const isUnknown = state === "old" && kind !== "overview";
     const body = isUnknown ? { error: { code: "ADMIN_REQUEST_INVALID" } } : { result: await response.json() };
@@ -72,6 +76,14 @@ test.each(["peers", "clocks", "top"])(
     expect(await run(verb)).toMatchObject({ code: 0, err: "", out: expect.stringContaining(home) });
   },
 );
+
+test("chain top reads a local node again after the doctor, so that the table is as recent as the warnings", async () => {
+  await addNode(0, "running");
+
+  await run("top");
+
+  expect(answered).toEqual(["overview", "overview"]);
+});
 
 test("--node selects the API, although a local node runs", async () => {
   await addNode(0, "running");

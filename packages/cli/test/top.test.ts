@@ -4,6 +4,7 @@ import type { Overview } from "@touchmark/api";
 import { Duration, Epoch, Height, MILLISECOND, Nanos, SECOND, toDigest, View } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
 import { frameOf, type TopState } from "../src/monitoring/top-frame.ts";
+import { clockOffsetText } from "../src/monitoring/units.ts";
 import { openScreen } from "../src/terminal/screen.ts";
 
 const keyOf = (n: number) => new Uint8Array(32).fill(n);
@@ -89,6 +90,18 @@ test.each([
   ],
 ])("N-1012 the picture of %j says whether a quorum votes", (names, summary) => {
   expect(draw(stateOf(names), 120)).toContain(`Voting      ${summary}`);
+});
+
+test("the footer says that its doctor command checks the reporting node, and not a faulty validator", () => {
+  expect(draw(stateOf(["Acme", "Bolt"])).slice(-2)).toEqual([
+    "To check the reporting node: touchmark node doctor --home here",
+    "To check another validator, run the doctor on its node.",
+  ]);
+});
+
+test("a clock offset that rounds to zero has no sign", () => {
+  const nanos = [-100_000, -42, 0, 42, 100_000];
+  expect(nanos.map(clockOffsetText)).toEqual(["-0.1 ms", "0 ms", "0 ms", "0 ms", "+0.1 ms"]);
 });
 
 test("N-535 control characters in names and versions never reach the terminal", () => {

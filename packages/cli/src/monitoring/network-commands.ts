@@ -198,8 +198,12 @@ const PEER_COLUMNS = [
   "bytesOut",
   "queuedBytes",
   "score",
-  "name",
 ];
+
+/** A table starts with the name. CSV ends with it, because scripts may depend on the order. */
+function withName({ isCsv }: Session, columns: readonly string[]): readonly string[] {
+  return isCsv ? [...columns, "name"] : ["name", ...columns];
+}
 
 const peersCommand = command("chain peers", {
   summary: "List the node's peers with their roles and scores, and its bans",
@@ -215,7 +219,7 @@ const peersCommand = command("chain peers", {
     const validator = validatorWithKey(reading.overview, peer["key"]);
     return { ...peer, role: validator === undefined ? "follower" : "validator", name: validator?.name };
   });
-  out.list(PEER_COLUMNS, rows, "No peers connected.", { table: "peers" });
+  out.list(withName(session, PEER_COLUMNS), rows, "No peers connected.", { table: "peers" });
 
   const banned = rowsOf({ items: bans });
   if (banned.length > 0 || isCsv) {
@@ -245,7 +249,7 @@ const clocksCommand = command("chain clocks", {
     const age = duration(overview.time - measured.measuredAt);
     return { ...row, offset: clockOffsetText(measured.offset), measuredAt: `${age} ago` };
   });
-  const columns = ["key", "offset", "measuredAt", "name"];
+  const columns = withName(session, ["key", "offset", "measuredAt"]);
   out.list(columns, rows, "No clock measurements yet.", { times: ["measuredAt"] });
 
   const missing = missingFrom(list.items, overview);

@@ -214,7 +214,7 @@ function limited(lines: readonly Line[], rows: number): readonly Line[] {
   return [...shown, [[`and ${lines.length - shown.length} more`, "dim"]]];
 }
 
-function footerOf({ reading, checks }: TopState, hasWarnings: boolean, isLive: boolean): Line {
+function footerOf({ reading, checks }: TopState, hasWarnings: boolean, isLive: boolean): readonly Line[] {
   const lacksHealth = reading?.overview.validators.every((it) => it.health === undefined) === true;
   const lacksVoting = reading?.overview.validators.every((it) => it.voting === undefined) === true;
   const doctor = `touchmark node doctor${reading === undefined ? "" : ` --home ${reading.source}`}`;
@@ -223,9 +223,17 @@ function footerOf({ reading, checks }: TopState, hasWarnings: boolean, isLive: b
     reading !== undefined && "* marks the leader.",
     lacksHealth && lacksVoting && "A validator's operator sees VOTING with --as.",
     lacksHealth && "For all columns, pass --api-key-file.",
-    checks !== undefined && (hasWarnings ? `For the fixes: ${doctor}` : "All checks pass."),
+    checks !== undefined && !hasWarnings && "All checks pass.",
   ];
-  return [[hints.filter(Boolean).join(" "), "dim"]];
+  const lines = [hints.filter(Boolean).join(" ")];
+
+  if (checks !== undefined && hasWarnings) {
+    lines.push(
+      `To check the reporting node: ${doctor}`,
+      "To check another validator, run the doctor on its node.",
+    );
+  }
+  return lines.map((text): Line => [[text, "dim"]]);
 }
 
 function render(line: Line, { columns, rows, paint }: Canvas): string {
@@ -267,7 +275,7 @@ export function frameOf(state: TopState, canvas: Canvas): readonly string[] {
   const head = headOf(state, columns);
   const table = reading?.overview.validators.map((it) => validatorLine(it, reading.overview)) ?? [];
   const warnings = warningLines(state);
-  const tail: readonly Line[] = [[], footerOf(state, warnings.length > 0, canvas.rows !== undefined)];
+  const tail: readonly Line[] = [[], ...footerOf(state, warnings.length > 0, canvas.rows !== undefined)];
 
   const free = rows - head.length - tail.length - Math.sign(warnings.length);
   // Warnings get at least half of the rows that remain.

@@ -9,6 +9,7 @@ import type { Io } from "../terminal/io.ts";
 import { objectOf } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { checkNode } from "./doctor.ts";
+import type { Reading } from "./local-node.ts";
 import { frameOf, type Style, type TopState } from "./top-frame.ts";
 import { type Source, sourceOf } from "./top-source.ts";
 
@@ -23,9 +24,22 @@ const PROBLEM_AGE_MAX_MS = 15_000;
 const LATE_MS = 3_000;
 const CONNECTING = "Connecting.";
 
+async function readOnce(
+  io: Io,
+  source: Source,
+): Promise<Pick<TopState, "checks"> & { readonly reading: Reading }> {
+  const first = await source.read(io.interrupted);
+  if (source.home === undefined) return { reading: first, checks: undefined };
+
+  const checks = await checkNode(io, source.home, io.interrupted);
+
+  // The doctor waits for frozen peers, so the first reading can be too old to agree with its warnings.
+  const latest = await source.read(io.interrupted);
+  return { reading: latest.source === first.source ? latest : first, checks };
+}
+
 async function printOnce({ io, out, isJson }: Session, source: Source): Promise<void> {
-  const reading = await source.read(io.interrupted);
-  const checks = source.home === undefined ? undefined : await checkNode(io, source.home, io.interrupted);
+  const { reading, checks } = await readOnce(io, source);
   if (isJson) {
     return out.record({
       source: reading.source,

@@ -13,6 +13,9 @@ export function duration(nanos: number | bigint): string {
   return ms < 7_200_000 ? `${count(ms / 60_000)} min` : `${count(ms / 3_600_000)} h`;
 }
 
+/** An offset that rounds to zero has no sign. */
 export function clockOffsetText(nanos: number): string {
-  return `${nanos < 0 ? "-" : "+"}${duration(nanos)}`;
+  const size = duration(nanos);
+  if (size === duration(0)) return size;
+  return `${nanos < 0 ? "-" : "+"}${size}`;
 }

@@ -262,6 +262,8 @@ export async function startAdminServer(
       case "reload":
         return await reloader.reload();
       case "overview":
+        // The doctor compares the overview with its report, so the overview must not be the older one.
+        api.statusChanged();
         return toJson(overviewResponse, await api.overview());
       case "peers":
         return toJson(peersResponse, peersOf(nodeViewOf(node)));

@@ -81,14 +81,16 @@ async function ask<T extends object>(
 }
 
 async function askNode(home: string, seconds: number): Promise<RunningNode | Failure> {
-  const [report, overview, files] = await Promise.all([
+  const [report, files] = await Promise.all([
     ask(home, "report", nodeReport, seconds),
-    ask(home, "overview", overviewResponse, seconds),
     ask(home, "fileHealth", fileHealth, seconds),
   ]);
   if (typeof report === "string") return report;
-  if (typeof overview === "string") return overview;
-  return typeof files === "string" ? files : { report, overview, files };
+  if (typeof files === "string") return files;
+
+  // The report waits for frozen peers, whose connections can close meanwhile. An earlier overview would contradict it.
+  const overview = await ask(home, "overview", overviewResponse, seconds);
+  return typeof overview === "string" ? overview : { report, overview, files };
 }
 
 /** N-555: a node answers this request even while it is paused. */
@@ -131,7 +133,7 @@ function pauseOf(reason: string): Finding {
 
 function absenceOf(failure: Failure, { adminSocket }: HomePaths, shell: Shell): Finding {
   if (failure === "silent") {
-    const message = "The node accepts connections on its admin socket, but does not respond.";
+    const message = "The node is running, but is frozen or overloaded: its admin socket does not respond.";
     return critical("NODE_UNRESPONSIVE", message, shell.andRestart("Check the node's log.", ...shell.log));
   }
   if (failure === "restarting") {

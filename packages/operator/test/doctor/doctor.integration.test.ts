@@ -107,10 +107,16 @@ test("N-530 a check that throws is unknown, and the thresholds can be set", asyn
   expect(await codesOf("fsync", {}, { "doctor.skip": "fsync" })).toEqual(["skipped"]);
 });
 
-test("N-531 a node that does not respond is not reported as stopped", async () => {
+test("N-531 a node that does not respond is reported as frozen, and not as stopped", async () => {
   const listener = await listenOnAdminSocket(homePaths(home).adminSocket, () => new Promise(() => undefined));
   onTestFinished(() => listener.close());
-  expect(await codesOf("node", {}, { "doctor.timeout-seconds": "1" })).toEqual(["NODE_UNRESPONSIVE"]);
+
+  const { absence } = await examine(home, { flags: { "doctor.timeout-seconds": "1" }, env: {} });
+
+  expect(absence).toMatchObject({
+    code: "NODE_UNRESPONSIVE",
+    message: expect.stringContaining("frozen or overloaded"),
+  });
 });
 
 test("N-531 a paused node's reason, full disks and filling disks are reported", async () => {
