@@ -1,4 +1,5 @@
 import {
+  type BlockSummary,
   blockResponse,
   blocksResponse,
   digestsToText,
@@ -26,12 +27,37 @@ import { parseLimit } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { formatTime, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
-import { printTransactions, transactionRows } from "./block-transactions.ts";
+import {
+  COUNTED_TRANSACTIONS_MAX,
+  countFailures,
+  printTransactions,
+  transactionRows,
+} from "./block-transactions.ts";
 
 const BLOCKS_MAX = 1_000;
+const BLOCK_COLUMNS = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
+
+function blockRows(items: readonly BlockSummary[]): readonly Row[] {
+  return rowsOf(toJson(blocksResponse, { items, next: undefined }));
+}
+
+/** Only the table has the column `failed`, because it takes further requests. */
+async function printBlockTable(session: Session, blocks: readonly BlockSummary[]): Promise<void> {
+  const failures = await countFailures(session, blocks);
+  const rows = blockRows(blocks).map((row) => ({ ...row, failed: failures.get(Number(row["height"])) }));
+  const columns = BLOCK_COLUMNS.flatMap((it) => (it === "transactionCount" ? [it, "failed"] : [it]));
+  session.out.list(columns, rows, "No blocks yet.");
+
+  if (blocks.some((it) => it.isFinal && !failures.has(it.height))) {
+    session.out.note(
+      `Failures are counted only in the newest ${COUNTED_TRANSACTIONS_MAX} transactions. For another block, run \`touchmark chain block HEIGHT\`.`,
+    );
+  }
+}
 
 /** CSV has every block unless --limit is given. */
-async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
+async function printBlocks(session: Session, limit: string): Promise<void> {
+  const { api, out, isCsv, isJson } = session;
   const count = isCsv
     ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
     : parseInteger("--limit", limit, 1, BLOCKS_MAX);
@@ -41,11 +67,15 @@ async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise
       ...(before !== undefined && { before }),
     });
     const next = page.next === undefined ? undefined : Height.of(Number(page.next));
-    return { items: rowsOf(toJson(blocksResponse, page)), next };
+    return { items: page.items, next };
   };
-  const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
-  for await (const rows of isCsv ? eachPage(read, count) : [await allItems(read, count)]) {
-    out.list(columns, rows, "No blocks yet.", { csvColumns: ["blockHash"], times: ["horizon"] });
+
+  if (isCsv || isJson) {
+    for await (const blocks of eachPage(read, count)) {
+      out.list(BLOCK_COLUMNS, blockRows(blocks), "", { csvColumns: ["blockHash"], times: ["horizon"] });
+    }
+  } else {
+    await printBlockTable(session, await allItems(read, count));
   }
   out.unproven();
 }

@@ -161,7 +161,8 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       };
     case "transactions":
       if (name === "combined") return submitCombined(options, body);
-      return body.length > 0 ? submit(options, body) : getTransaction(options, name);
+      if (body.length > 0) return submit(options, body);
+      return name === "" ? { items: [] } : getTransaction(options, name);
     case "blocks": {
       if (name !== "") return { ...blockOf(options, Number(name)), transactions: [] };
       return { items: linesOf(options).map((_, at) => blockOf(options, at + 1)) };
