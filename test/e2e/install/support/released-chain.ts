@@ -5,6 +5,7 @@ import { createdId, op, readEvents, Submitter, TransactionBuilder } from "@touch
 import { nativeSignerOf, readKeyFile } from "@touchmark/client/native";
 import {
   Duration,
+  hexToBytes,
   type Id,
   idToText,
   isRejection,
@@ -19,12 +20,15 @@ import {
 import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION, type Op, PARTS_MAX, recallSubject, SINGLETON_KEY, versions } from "@touchmark/state";
 import { expect, vi } from "vitest";
+import { programDigest } from "../../../../scripts/release/rule-check.ts";
 import { scratchDirectory, TestDevnet } from "../../../support/devnet.ts";
 import { claimPorts } from "../../../support/ports.ts";
 import { WAIT } from "../../faults/support/upgrade-devnet.ts";
-import { run } from "./installation.ts";
+import { ROOT, run } from "./installation.ts";
 
 export const PROPOSE_UPGRADE = `governance proposal create activate-version ${LEDGER_VERSION} --in 8s --waive-delay`;
+/** Operators read this digest in the release's notes. */
+export const RULES_DIGEST = programDigest(ROOT);
 
 const VALIDITY = Duration.of(3n * MINUTE);
 /** A failure needs about ten blocks to reach the lots of this many splits. */
@@ -97,6 +101,7 @@ export async function failLotAndActivate(devnet: TestDevnet, lot: Id<"lot">, sta
   const readiness = op("validator.setUpgradeReady", {
     upgrade: { kind: "ledger", version: LEDGER_VERSION },
     isReady: true,
+    digest: toDigest(must(hexToBytes(RULES_DIGEST), "the digest")),
   });
 
   const certifier = await devnet.actors.signer("certifier");

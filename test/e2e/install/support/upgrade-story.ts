@@ -13,6 +13,7 @@ import {
   failLotAndActivate,
   heightsOfWarnings,
   PROPOSE_UPGRADE,
+  RULES_DIGEST,
   splitIntoMany,
   writeReleasedChain,
 } from "./released-chain.ts";
@@ -117,7 +118,7 @@ export async function expectReleasedChainContinues(archive: string): Promise<voi
   const { lot, earlier, later } = await receiveAndSplit(devnet, before);
   const standard = await json(before, "certification standard show DEV-1 --as certifier");
 
-  await before(`${PROPOSE_UPGRADE} --allow-unsupported --as operator-0`);
+  await before(`${PROPOSE_UPGRADE} --digest ${RULES_DIGEST} --allow-unsupported --as operator-0`);
   await failLotAndActivate(devnet, lot, idOf("stnd", standard.id));
   expect(await oldNode.closed, oldNode.log()).toEqual([EXIT_UPGRADE_REQUIRED, null]);
 
