@@ -14,7 +14,7 @@ const NS_PER_MICROSECOND = 1_000;
 
 export const REPLAY_SIZES = {
   full: { senders: 20_000, transferBlocks: 300, orders: 1_500 },
-  quick: { senders: 20_000, transferBlocks: 100, orders: 500 },
+  quick: { senders: 12_000, transferBlocks: 60, orders: 300 },
   tiny: { senders: 200, transferBlocks: 2, orders: 2 },
 };
 type Sizes = (typeof REPLAY_SIZES)["full"];
