@@ -64,7 +64,7 @@ flame renders a CPU profile (from touchmark node admin profile or node --cpu-pro
 limited to one function.
 
 Flags:
-  --quick         only the headline figures of block (under a minute) and net (about two minutes)
+  --quick         only the headline figures of block (about a minute) and net (about two minutes)
   --only PATTERN  measure only the figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
