@@ -30,7 +30,9 @@ async function runBlock(responses: Readonly<Record<string, object>>, ...argv: re
   onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, "127.0.0.1"), "listening");
 
-  const node = `http://127.0.0.1:${Object(server.address()).port}`;
+  const address = server.address();
+  if (address === null || typeof address === "string") throw new Error("The test server has no TCP port.");
+  const node = `http://127.0.0.1:${address.port}`;
   return { ...(await user.run("chain", "block", ...argv, "--node", node)), requests };
 }
 
