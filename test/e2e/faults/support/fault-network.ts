@@ -1,22 +1,14 @@
-import { existsSync, mkdtempSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { inject } from "vitest";
 import { bundle } from "../../../../scripts/bundle.ts";
 import { type NetworkOptions, TestNetwork } from "../../../support/network.ts";
+import { buildOnce } from "./shared-build.ts";
 
 /** Bundles `test-node.ts` once per run. From source files, each start would take several times as long. */
 async function testNodeBundle(): Promise<string> {
   const directory = join(inject("runDirectory"), "test-node");
-  if (!existsSync(directory)) {
-    const temporary = mkdtempSync(`${directory}-`);
-    await bundle({ programs: { "test-node": "test/e2e/faults/support/test-node.ts" }, directory: temporary });
-    try {
-      renameSync(temporary, directory);
-    } catch (error) {
-      // Otherwise another worker finished first.
-      if (!existsSync(directory)) throw error;
-    }
-  }
+  const programs = { "test-node": "test/e2e/faults/support/test-node.ts" };
+  await buildOnce(directory, (temporary) => bundle({ programs, directory: temporary }));
   return join(directory, "test-node.mjs");
 }
 

@@ -11,6 +11,7 @@ import { LEDGER_VERSION } from "@touchmark/state";
 import { bundle } from "../../../../scripts/bundle.ts";
 import { ROOT } from "../../../../scripts/release/checkout.ts";
 import { programDigest } from "../../../../scripts/release/rule-check.ts";
+import { buildOnce } from "./shared-build.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../../../packages");
 
@@ -266,15 +267,17 @@ export function rulesDigestOf(release: ReleaseName): string {
   return programDigest(ROOT, editedSources(rules ?? {}));
 }
 
-/** Bundles a source file of a release into a new directory below `parent`, and returns the bundle's path. */
+/** Bundles a source file of a release once for each `parent` directory, and returns the bundle's path. */
 export async function bundleOf(release: ReleaseName, source: string, parent: string): Promise<string> {
-  const directory = mkdtempSync(join(parent, "bundle-"));
-  await bundle({
-    programs: { [nameOf(source)]: source },
-    directory,
-    sources: editedSources(RELEASES[release].changes),
-    rulesDigest: rulesDigestOf(release),
-  });
+  const directory = join(parent, `${release}-${source.replaceAll("/", "-")}`);
+  await buildOnce(directory, (temporary) =>
+    bundle({
+      programs: { [nameOf(source)]: source },
+      directory: temporary,
+      sources: editedSources(RELEASES[release].changes),
+      rulesDigest: rulesDigestOf(release),
+    }),
+  );
   return join(directory, `${nameOf(source)}.mjs`);
 }
 
@@ -297,9 +300,11 @@ export async function buildArchive(
   parent: string,
 ): Promise<Archive> {
   const directory = mkdtempSync(join(parent, "archive-"));
-  const [alone = ""] = await install(release, sources, directory);
+  const [alone = ""] = await install(release, sources, directory, parent);
+
   const built = RELEASES[release];
-  if ("previous" in built) await install(built.previous, sources, join(directory, PREVIOUS_DIRECTORY));
+  if ("previous" in built) await install(built.previous, sources, join(directory, PREVIOUS_DIRECTORY), parent);
+
   const main = join(directory, "main.mjs");
   writeFileSync(
     main,
@@ -308,10 +313,10 @@ export async function buildArchive(
   return { directory, main, alone };
 }
 
-function install(release: ReleaseName, sources: readonly string[], root: string): Promise<string[]> {
+function install(release: ReleaseName, sources: readonly string[], root: string, bundles: string): Promise<string[]> {
   mkdirSync(join(root, "bin"), { recursive: true });
   const write = async (source: string) => {
-    const main = await bundleOf(release, source, root);
+    const main = await bundleOf(release, source, bundles);
     const script = `#!/bin/sh\nexport TOUCHMARK_RELEASE="${root}"\nexec "${process.execPath}" "${main}" "$@"\n`;
     writeFileSync(join(root, "bin", nameOf(source)), script, { mode: 0o755 });
     return main;

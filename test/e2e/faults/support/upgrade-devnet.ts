@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { nodeHome } from "@touchmark/devnet";
-import { onTestFinished, vi } from "vitest";
-import { scratchDirectory, stoppedDevnet, type TestDevnet } from "../../../support/devnet.ts";
+import { inject, onTestFinished, vi } from "vitest";
+import { stoppedDevnet, type TestDevnet } from "../../../support/devnet.ts";
 import { wordsOf } from "../../../support/words.ts";
 import { buildArchive, CLI_SOURCE, NODE_SOURCE, type ReleaseName } from "./next-release.ts";
 
@@ -13,8 +13,14 @@ export const WAIT = { timeout: 240_000, interval: 250 };
 
 /** Builds a release that exists only in tests, and returns its programs. */
 export async function archiveOf(release: ReleaseName, sources = [NODE_SOURCE, CLI_SOURCE]) {
-  const { directory } = await buildArchive(release, sources, scratchDirectory());
+  const { directory } = await buildArchive(release, sources, inject("runDirectory"));
   return programsIn(directory);
+}
+
+/** The programs do not enable a compile cache for root, and a command then takes twice as long to start. */
+function envOf({ home, url }: TestDevnet): NodeJS.ProcessEnv {
+  const { NODE_COMPILE_CACHE } = process.env;
+  return { TOUCHMARK_HOME: home, TOUCHMARK_NODE: url, NODE_COMPILE_CACHE };
 }
 
 /** The programs of an unpacked archive, for the homes of a devnet. Its nodes stop at the end of the test. */
@@ -30,7 +36,6 @@ export function programsIn(directory: string) {
     const hasSwitched = () => /switching to the/i.test(log()) || child.exitCode !== null;
     return { log, hasSwitched, closed, stop };
   };
-  const envOf = ({ home, url }: TestDevnet) => ({ TOUCHMARK_HOME: home, TOUCHMARK_NODE: url });
   return {
     startNode: (home: string) => start("touchmark-node", ["start", "--unsafe-storage", "--home", home]),
     startService: (devnet: TestDevnet, line: string) => start("touchmark", wordsOf(line), envOf(devnet)),
