@@ -275,7 +275,7 @@ describe("the archive", () => {
     expect((await running).stdout).toBe(lines.join(""));
   });
 
-  test("N-376 a chain of the previous release continues with an open order, a dispute, a spreading failure, a pending approval and a channel", async () => {
+  test("N-376 a chain of the previous release continues with an RFQ, a dispute, a proposal, a coded and sealed unit, a spreading failure, a pending approval and a channel", async () => {
     await expectReleasedChainContinues(archive);
   });
 

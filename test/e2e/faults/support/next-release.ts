@@ -303,7 +303,8 @@ export async function buildArchive(
   const [alone = ""] = await install(release, sources, directory, parent);
 
   const built = RELEASES[release];
-  if ("previous" in built) await install(built.previous, sources, join(directory, PREVIOUS_DIRECTORY), parent);
+  if ("previous" in built)
+    await install(built.previous, sources, join(directory, PREVIOUS_DIRECTORY), parent);
 
   const main = join(directory, "main.mjs");
   writeFileSync(
@@ -313,7 +314,12 @@ export async function buildArchive(
   return { directory, main, alone };
 }
 
-function install(release: ReleaseName, sources: readonly string[], root: string, bundles: string): Promise<string[]> {
+function install(
+  release: ReleaseName,
+  sources: readonly string[],
+  root: string,
+  bundles: string,
+): Promise<string[]> {
   mkdirSync(join(root, "bin"), { recursive: true });
   const write = async (source: string) => {
     const main = await bundleOf(release, source, bundles);

@@ -20,7 +20,8 @@ import {
 
 const EXIT_UPGRADE_REQUIRED = 6;
 const IN_CHANNEL = `--channel ${CHANNEL_NAME}`;
-const ORDER_STEPS = ["production job start", "production job finish", "order ship"];
+const JOB_STEPS = ["production job start", "production job finish"];
+const ORDER_STEPS = [...JOB_STEPS, "order ship"];
 
 type CommandLine = (line: string) => Promise<string>;
 
@@ -44,22 +45,64 @@ async function freeMoney(touchmark: CommandLine, flags: string): Promise<number>
   return balance.free;
 }
 
-/** Leaves one order that is accepted, and one that is shipped and disputed. */
+async function placeOrder(touchmark: CommandLine): Promise<string> {
+  const { order } = await json(touchmark, "order create Cog --maker mia --price 10 --as cy");
+  await touchmark(`order accept ${order} --as mia`);
+  return order;
+}
+
+/** Leaves one order that is shipped and disputed, and one that its buyer has proposed to cancel. */
 async function openOrders(touchmark: CommandLine) {
-  const file = scratchFile("gear.step", "gear");
-  await touchmark(`design create ${file} --title Cog --price 1 --currency EUR --as ben`);
-
-  const place = async (): Promise<string> => {
-    const { order } = await json(touchmark, "order create Cog --maker mia --price 10 --as cy");
-    await touchmark(`order accept ${order} --as mia`);
-    return order;
-  };
-  const open = await place();
-  const disputed = await place();
-
+  const disputed = await placeOrder(touchmark);
   for (const step of ORDER_STEPS) await touchmark(`${step} ${disputed} --as mia`);
   await touchmark(`dispute create ${disputed} --reason Scratched --as cy`);
-  return { open, disputed };
+
+  const unwanted = await placeOrder(touchmark);
+  await touchmark(`order propose ${unwanted} --cancel --as cy`);
+  return { disputed, unwanted };
+}
+
+/** Leaves an order whose unit has both a scratch-off code and a seal, and saves the unit's proof. */
+async function codeAndSeal(touchmark: CommandLine) {
+  const order = await placeOrder(touchmark);
+  for (const step of JOB_STEPS) await touchmark(`${step} ${order} --as mia`);
+
+  const { unit, code } = await json(touchmark, `unit code create --order ${order} --as mia`);
+  await touchmark(`unit seal attach --order ${order} --as mia`);
+
+  const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${unit} --as mia`));
+  return { order, unit, code, proof };
+}
+
+/** Leaves an RFQ with one bid. Returns its id. */
+async function openRfq(touchmark: CommandLine): Promise<string> {
+  const { rfq } = await json(touchmark, "trade rfq create Cog --max-price 9 --closes 1h --as cy");
+  await touchmark(`trade bid create ${rfq} --price 8.20 --as mia`);
+  return rfq;
+}
+
+/** The order ends normally, and afterwards only the seal proves that the item is present. */
+async function expectOnlySealProves(devnet: TestDevnet, sealed: Awaited<ReturnType<typeof codeAndSeal>>) {
+  const { order, unit, code, proof } = sealed;
+  await devnet.run(`chain proof verify ${proof} --as mia`);
+
+  await devnet.run(`order ship ${order} --as mia`);
+  expect(await devnet.run(`order receive ${order} --as cy`)).toContain("SETTLED");
+
+  expect(await devnet.run(`unit seal scan ${unit} --as cy`)).toMatch(/^GENUINE/m);
+  const check = await devnet.attempt(`unit code check ${unit} ${code} --as cy`);
+  expect(check.out + check.err).toMatch(/scan.*seal/i);
+  expect(check.out).not.toMatch(/^GENUINE/m);
+}
+
+/** The old bid still counts, a new bid beats it, and the end of the RFQ returns the old bid's deposit. */
+async function expectRfqContinues(devnet: TestDevnet, rfq: string): Promise<void> {
+  expect(await devnet.run(`trade rfq best-price ${rfq} --as max`)).toContain("8.20");
+  await devnet.run(`trade bid create ${rfq} --price 7.95 --as max`);
+  expect(await devnet.run(`trade rfq best-price ${rfq} --as mia`)).toContain("7.95");
+
+  await devnet.run(`trade rfq cancel ${rfq} --as cy`);
+  await expect.poll(() => devnet.run(`trade rfq show ${rfq} --as cy`), WAIT).toMatch(/mia .*8\.20.*RETURNED/);
 }
 
 /** Bob asks to pay Dave 60 EUR for Max, which is above his limit. Returns the request's id. */
@@ -113,7 +156,12 @@ export async function expectReleasedChainContinues(archive: string): Promise<voi
   const before = acceptingTerms(previous.commandLine(devnet));
   await vi.waitFor(() => before("pay transfer ben 1 --as cy --once first"), WAIT);
 
+  const model = scratchFile("gear.step", "gear");
+  await before(`design create ${model} --title Cog --price 1 --currency EUR --as ben`);
+
   const orders = await openOrders(before);
+  const sealed = await codeAndSeal(before);
+  const rfq = await openRfq(before);
   const request = await requestApproval(before);
   const { lot, earlier, later } = await receiveAndSplit(devnet, before);
   const standard = await json(before, "certification standard show DEV-1 --as certifier");
@@ -136,8 +184,10 @@ export async function expectReleasedChainContinues(archive: string): Promise<voi
   await expect.poll(() => touchmark("inbox --as arbiter --json"), WAIT).toContain(orders.disputed);
   await touchmark(`dispute rule ${orders.disputed} --winner buyer --reason Scratched --as arbiter`);
 
-  for (const step of ORDER_STEPS) await touchmark(`${step} ${orders.open} --as mia`);
-  expect(await touchmark(`order receive ${orders.open} --as cy`)).toContain("SETTLED");
+  // The archive's program is slow to start, so these commands run in this process.
+  expect(await devnet.run(`order approve ${orders.unwanted} --as mia`)).toContain("CANCELLED");
+  await expectOnlySealProves(devnet, sealed);
+  await expectRfqContinues(devnet, rfq);
 
   const money = await freeMoney(touchmark, "--as max");
   await touchmark(`participant approval approve ${request} --as max`);
