@@ -1,4 +1,4 @@
-import { DAY, type Id, must } from "@touchmark/core";
+import { DAY, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -55,6 +55,33 @@ describe("a shipped rate-card order", () => {
     const { until, shippedAt } = it.order(overdue(it, it.ship(order)));
     expect(until).toBe(must(shippedAt, "shipped") + 17n * DAY);
   });
+
+  test.each([
+    ["at its due date", 0n],
+    ["one hour late", HOUR],
+  ])(
+    "A-10 an order to a zone without transit time can ship %s, and the buyer gets the whole notice",
+    (_, late) => {
+      const it = new PurchaseFixture();
+      it.revise({ zones: it.cardOp().zones.map((zone) => ({ ...zone, transitTime: days(0) })) });
+      const order = it.bought();
+      it.makeAll(order);
+
+      const shippedAt = it.terms(order).dueAt + late;
+      expect(it.codeAt(shippedAt, "Mia", { kind: "order.ship", order })).toBe("ok");
+      expect(it.order(overdue(it, order)).until).toBeGreaterThanOrEqual(shippedAt + 14n * DAY);
+
+      it.take(order, it.terms(order).quantity);
+      expect(it.order(order).status).toBe("DELIVERED");
+      it.ledger.wait(14n * DAY);
+      expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({
+        units: it.terms(order).quantity,
+        forfeited: 0,
+      });
+      expect(it.held("Cy", "Mia")).toEqual([0, 0]);
+      it.expectInvariants();
+    },
+  );
 
   test("A-6 a buyer cannot report a problem after the notice", () => {
     const it = new PurchaseFixture();
