@@ -48,7 +48,13 @@ function bidRefusals(bid: BidBuilder) {
     KIT_MISMATCH: after(bid, (it) => it.plantKit({ version: toId("vers", NO_RFQ) })),
     CURRENCY_MISMATCH: after(bid, (it) => it.plantKit({ currency: "USD" })),
     TERMS_CHANGED: (it: RfqFixture) => it.code("Mia", { ...bid(it), maxDuesPerUnit: amount(0) }),
-    PRICE_TOO_LOW: after(bid, (it) => it.plantKit({ fee: amount(6_000) })),
+    KIT_FEE_TOO_HIGH: after(bid, (it) => it.plantKit({ fee: amount(601) })),
+    PRICE_TOO_LOW: (it: RfqFixture) => {
+      const terms = { maxUnitPrice: amount(360) };
+      const rfq = bid(it).kind === "rfq.bid" ? it.auction(terms) : it.publish(terms);
+      it.plantKit({ fee: amount(36) });
+      it.code("Mia", bid(it, { price: 360 }, rfq));
+    },
     PENALTY_TOO_HIGH: after(bid, (it) => setParameter(it, "lateBpsMax", 999)),
     LICENCE_EXHAUSTED: (it: RfqFixture) => it.code("Mia", bid(it, { licence: it.plantLicence(2) })),
     LICENCE_MISMATCH: (it: RfqFixture) =>

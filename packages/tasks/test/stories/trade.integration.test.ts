@@ -15,6 +15,18 @@ async function make(story: Story, title = "Wheel hub", flags = ""): Promise<void
   await story.run(`production job finish "${title}" --as mia`);
 }
 
+/** Mia publishes a kit for the wheel hub, with a fee of 0.20. */
+async function createKit(story: Story) {
+  const design = "--price 1.00 --material PLA=10g..60g --tolerance bore=8mm+-0.1mm";
+  await story.run(`design create hub.stl --title "Wheel hub" ${design} --as ada`);
+  await story.run('design licence grant "Wheel hub" --to mia --tests 1 --as ada');
+  await make(story, "Wheel hub", "--test --settings hub.ini");
+  await story.run(`unit inspect ${await story.labelOf("WHEEL-HUB-1")} --measure bore=8mm --as ivo`);
+  await story.run('production job close "Wheel hub" --as mia');
+  const { kit } = await story.json('design kit create "Wheel hub" --settings hub.ini --fee 0.20 --as mia');
+  return kit;
+}
+
 /** As in the web app, the user answers only in the review. Returns the signed operations. */
 async function answerAfter(
   meanwhile: () => unknown,
@@ -27,6 +39,10 @@ async function answerAfter(
   const onSigned = (ops: readonly Op[]) => void signed.push(...ops);
   await performTask(new TaskClient({ ...options, preview: true, review, onSigned }), task, entries);
   return signed;
+}
+
+function unwrapped(output: string): string {
+  return output.replaceAll(/\s+/g, " ");
 }
 
 const CHANGED = { code: "TERMS_CHANGED" };
@@ -49,13 +65,7 @@ taskStories("trade", {
   },
 
   async "a kit fee that rises during the review stops an open and a sealed bid"(story) {
-    const design = "--price 1.00 --material PLA=10g..60g --tolerance bore=8mm+-0.1mm";
-    await story.run(`design create hub.stl --title "Wheel hub" ${design} --as ada`);
-    await story.run('design licence grant "Wheel hub" --to mia --tests 1 --as ada');
-    await make(story, "Wheel hub", "--test --settings hub.ini");
-    await story.run(`unit inspect ${await story.labelOf("WHEEL-HUB-1")} --measure bore=8mm --as ivo`);
-    await story.run('production job close "Wheel hub" --as mia');
-    const { kit } = await story.json('design kit create "Wheel hub" --settings hub.ini --fee 0.20 --as mia');
+    const kit = await createKit(story);
     for (const [at, flag] of ["", "--sealed"].entries()) {
       const { rfq } = await story.json(`trade rfq create "Wheel hub" --max-price 15 ${flag} --as cy`);
       const raise = () => story.run(`design kit reprice ${kit} --fee ${at + 1} --as mia`);
@@ -66,6 +76,28 @@ taskStories("trade", {
       });
       await expect(answer, flag).rejects.toMatchObject(CHANGED);
     }
+  },
+
+  async "the buyer is told of a bid's kit fee, and a bidder can drop a kit whose fee is too high"(story) {
+    const kit = await createKit(story);
+    const published = await story.run(
+      'trade rfq create "Wheel hub" --max-price 15 --closes 1h --choose-within 1d --as cy',
+    );
+    expect(unwrapped(published)).toMatch(
+      /Up to 1\.50 EUR of the winning unit price .* do not reduce the kit fee/,
+    );
+    await story.run(`trade bid create "Wheel hub" --price 13 --kit ${kit} --as mia`);
+    await story.run(`trade bid create "Wheel hub" --price 12 --kit ${kit} --as max`);
+
+    await story.run(`design kit reprice ${kit} --fee 1.51 --as mia`);
+    const lower = 'trade bid create "Wheel hub" --price 11 --as mia';
+    expect(unwrapped(await story.failure(lower))).toMatch(/1\.51 EUR is above 1\.50 EUR.*--without-kit/);
+    expect(await story.failure(`${lower} --kit ${kit} --without-kit`)).toContain("Leave out one");
+    await story.run(`${lower} --without-kit`);
+
+    story.advance("2h");
+    const chosen = unwrapped(await story.run('trade rfq choose "Wheel hub" --maker max --as cy'));
+    expect(chosen).toMatch(/kit fee.* 0\.20 EUR.* do not reduce the kit fee/i);
   },
 
   async "the bidding period starts after the review"(story) {

@@ -211,6 +211,11 @@ export const rfqsManifest = {
       "Send the committed price, date and salt.",
     ],
     TOO_EARLY: [665, "Bidding is still open", "Reveal the bid after the RFQ closes."],
+    KIT_FEE_TOO_HIGH: [
+      666,
+      "Kit's fee exceeds a tenth of the RFQ's highest unit price",
+      "Bid without the kit, or ask its author to lower the fee to `max`.",
+    ],
   },
   staffAreas: { bidding: { reads: ["rfqs", "bids"], events: ["rfq"] } },
 } as const satisfies Manifest;

@@ -57,7 +57,7 @@ test("R-3 a kit's author cannot make a sealed bid lose its deposit", () => {
   const fixture = new RfqFixture();
   const quote = { price: 450 };
   const unlimited = fixture.commitOp("Mia", fixture.publish(), quote);
-  setKitFee(fixture, 4_000);
+  setKitFee(fixture, 600);
   expect(fixture.code("Mia", limited(unlimited, DUES))).toBe("TERMS_CHANGED");
   expect(fixture.held("Mia")).toEqual([0]);
   // Without the limit, the bid fixes a fee that its price does not cover.

@@ -117,14 +117,20 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
   };
 }
 
+/** Sometimes picks one of the version's live kits. */
+export function drawKit(world: World, version: Id<"vers">) {
+  const found = maybe(world, () =>
+    world.pickMatching(kits, (it) => it.status === "LIVE" && equalBytes(it.version, version)),
+  );
+  return found ?? ([undefined, { fee: 0 }] as const);
+}
+
 /** Picks a version and possibly a kit, and draws a unit price and terms for these parties. */
 export function drawDeal(world: World, parties: Id<"acct">[], cash: number) {
   const found = affordableVersion(world, cash);
   if (found === undefined) return undefined;
   const [id, version] = found;
-  const [kit, { fee }] = maybe(world, () =>
-    world.pickMatching(kits, (it) => it.status === "LIVE" && equalBytes(it.version, id)),
-  ) ?? [undefined, { fee: 0 }];
+  const [kit, { fee }] = drawKit(world, id);
   const deal = {
     agreement: agreement(world, id, version, parties),
     kit,

@@ -6,7 +6,7 @@ import { bidCommitment, type rfqsModule } from "../../../src/modules/trade/rfqs/
 import { designVersions } from "../../../src/records/designs.ts";
 import { royaltyPerUnit } from "../../../src/shared/licensing/royalty-split.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
-import { drawDeal, drawMaxDues, licenceOf, pickBuyer } from "./orders.ts";
+import { drawDeal, drawKit, drawMaxDues, licenceOf, pickBuyer } from "./orders.ts";
 
 type RfqEntry = Entry<Id<"rfq">, Rfq>;
 type Publish = Extract<Op, { kind: "rfq.publish" }>;
@@ -91,8 +91,9 @@ function drawResources(world: World, { agreement, table }: Rfq, by: Id<"acct">) 
     ? world.pickMatching(machines, (it) => isSame(it.owner, by))?.[0]
     : undefined;
   const licence = world.chance(0.3) ? licenceOf(world, by, agreement.version) : undefined;
-  const maxDuesPerUnit = drawMaxDues(world, royaltyPerUnit(table));
-  return { kit: undefined, licence, machine, qualifications: [], maxDuesPerUnit };
+  const [kit, { fee }] = drawKit(world, agreement.version);
+  const maxDuesPerUnit = drawMaxDues(world, royaltyPerUnit(table) + fee);
+  return { kit, licence, machine, qualifications: [], maxDuesPerUnit };
 }
 
 /** A mutated request can have a price whose range is too wide for the random generator. */

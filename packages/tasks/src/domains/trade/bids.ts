@@ -24,6 +24,7 @@ import {
   certificates,
   kits,
   type Machine,
+  maxKitFee,
   orderTotal,
   programmes,
   type Quote,
@@ -128,10 +129,18 @@ export const createBid = task({
       .under(OTHER_OPTIONS),
     machine: fabricatorField("Your machine. Default: one that meets the criteria").under(OTHER_OPTIONS),
     kit: dealKitField(requestedVersion),
+    omitsKit: field
+      .flag("Bid without a kit", "When you lower an open bid, do not keep its kit")
+      .flag("without-kit")
+      .under(OTHER_OPTIONS),
     licence: dealLicenceField("The licence on which the order reserves its units", requestedVersion),
   },
   async execute(client, input, run) {
     const { rfq: id } = input;
+    if (input.omitsKit && input.kit !== undefined) {
+      throw new InputError("you named a kit, and also asked to bid without one", "Leave out one of the two.");
+    }
+
     const receipt = await run.submitOnly(async () => {
       const rfq = await client.require(rfqs, id);
       requireRfqStatus(id, rfq, "OPEN");
@@ -143,7 +152,10 @@ export const createBid = task({
       const earlier = (await ownBid(client, rfq))?.record;
       await checkQuote(client, id, rfq, quote, earlier);
 
-      const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
+      const keptKit = input.omitsKit ? undefined : earlier?.resources.kit;
+      const { kit = keptKit, licence = earlier?.resources.licence } = input;
+      if (kit !== undefined) await checkKitFee(client, id, rfq, kit);
+
       const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
       const maxDuesPerUnit = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
       if (rfq.bidding.kind === "open") {
@@ -225,6 +237,25 @@ async function checkQuote(
       "BID_NOT_IMPROVED",
     );
   }
+}
+
+async function checkKitFee(
+  client: TaskClient,
+  id: Id<"rfq">,
+  { maxUnitPrice, agreement }: Rfq,
+  kit: Id<"kit">,
+): Promise<void> {
+  const { fee } = await client.require(kits, kit);
+  const max = maxKitFee(maxUnitPrice);
+  if (fee <= max) return;
+
+  const money = (amount: number) => client.money(amount, agreement.currency);
+  throw new InputError(
+    `the kit's fee of ${await money(fee)} is above ${await money(max)}, a tenth of the buyer's highest price`,
+    "Ask the kit's author to lower the fee, or bid without the kit. Only its author can then use its settings for this order.",
+    "KIT_FEE_TOO_HIGH",
+    { fix: suggest("trade.bid.create", idToText("rfq", id), { omitsKit: "true" }) },
+  );
 }
 
 /** Returns the royalties and the kit fee per unit that the summary shows. */

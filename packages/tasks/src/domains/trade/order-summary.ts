@@ -39,6 +39,15 @@ export function describePaymentTerms({ period, lateInterest }: PaymentTerms): st
   return `The maker's share is not in escrow. It becomes an invoice, which is debited from the buyer ${durationInWords(period)} after settlement. ${describeLateInterest(lateInterest)}`;
 }
 
+/** A-9, FI-1: a kit's fee is paid from the escrow, before the maker's share. */
+export const KIT_FEE_NOTE =
+  "Late penalties and rulings do not reduce the kit fee of a unit that the buyer pays for, and payment terms do not defer it.";
+
+/** Warns a buyer that is about to sign for a kit fee. */
+export function kitFeeNotes({ fee }: Pick<Terms, "fee">): readonly string[] {
+  return fee > 0 ? [KIT_FEE_NOTE] : [];
+}
+
 /** One sentence for each term that affects who gets the money. */
 export async function describeTerms(
   client: TaskClient,

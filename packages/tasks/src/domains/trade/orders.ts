@@ -56,7 +56,7 @@ import {
 } from "./deal-fields.ts";
 import { findOffers, listOffers } from "./offers.ts";
 import { orderField, orderOutput, orderReport, requireOrderFor } from "./order-checks.ts";
-import { buyerLines, describeGoods, describeTerms } from "./order-summary.ts";
+import { buyerLines, describeGoods, describeTerms, kitFeeNotes } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { confirmPurchaseAcceptance, mayLeavePurchase } from "./rate-card-orders.ts";
 import { chosenTerms } from "./term-fields.ts";
@@ -329,6 +329,7 @@ async function confirmPlacement(
         : `You are refunded unless ${maker} accepts by ${formatDeadline(terms.acceptBy)}.`,
       describeDueDate(terms),
       ...(await describeTerms(client, terms)),
+      ...kitFeeNotes(terms),
     ],
   });
 }

@@ -7,6 +7,7 @@ import {
   type Bid,
   bids,
   earlyBidBonus,
+  maxKitFee,
   orders,
   orderTotal,
   type Rfq,
@@ -39,7 +40,7 @@ import {
   quantityField,
 } from "./deal-fields.ts";
 import { orderOutput, orderReport } from "./order-checks.ts";
-import { buyerLines, describeGoods, describeTerms } from "./order-summary.ts";
+import { buyerLines, describeGoods, describeTerms, KIT_FEE_NOTE, kitFeeNotes } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
@@ -230,6 +231,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
       `Bidding closes in ${durationInWords(closesIn)}. ${choice}`,
       describeDueDate(dearest),
       ...(await describeTerms(client, agreement)),
+      `Up to ${await client.money(maxKitFee(maxUnitPrice), currency)} of the winning unit price can be the fee of a kit that the bidder chooses, even its own. ${KIT_FEE_NOTE}`,
       ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
     ],
   });
@@ -392,7 +394,11 @@ export const chooseBid = task({
           ...(await buyerLines(client, terms)),
           ...(bonus > 0 ? [await moneyLine(client, "Bonus for the early bid", bonus, terms.currency)] : []),
         ],
-        notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
+        notes: [
+          describeDueDate(terms),
+          ...kitFeeNotes(terms),
+          "Your deposit and the rest of your budget return to you.",
+        ],
       });
 
       return op("rfq.choose", { bid: bid.id });

@@ -3,6 +3,7 @@ import {
   Amount,
   bytesToKey,
   type Digest,
+  equalBytes,
   type Id,
   idSchema,
   optional,
@@ -144,10 +145,16 @@ export function hasConsentForOrder(
 
 /** Omitting a kit from the order does not avoid its fee, unless the price was fixed before the kit existed. */
 function requireNoKitFeeOwed(ctx: Context, { terms, placedAt, committedAt }: Order, settings: Digest): void {
-  const kit = findLiveKit(ctx, terms.version, settings);
+  const id = findLiveKit(ctx, terms.version, settings);
+  if (id === undefined) return;
+
+  // The author would owe the fee to itself, and R-3 may have kept its kit out of its bid.
+  const { author, publishedAt } = ctx.require(kits, id);
+  if (equalBytes(author, terms.maker)) return;
+
   // A bid or a firm offer fixes the price before the order is placed.
   const pricedAt = committedAt !== undefined && committedAt < placedAt ? committedAt : placedAt;
-  check(kit === undefined || ctx.require(kits, kit).publishedAt >= pricedAt, "KIT_MISMATCH");
+  check(publishedAt >= pricedAt, "KIT_MISMATCH");
 }
 
 export function requireJobSize(ctx: Context, version: Id<"vers">, type: Job["type"], quantity: number): void {

@@ -82,6 +82,7 @@ import {
   rfqs,
 } from "../rfq-records.ts";
 import { hasMatchingMachine, hasReputation, meetsStandard } from "./eligibility.ts";
+import { maxKitFee } from "./kit-fee.ts";
 import {
   addRfq,
   biddingEnds,
@@ -236,6 +237,7 @@ const BID_CODES: readonly RefusalCode[] = [
   ...RESERVE_QUOTA_CODES,
   "PRICE_TOO_LOW",
   "PENALTY_TOO_HIGH",
+  "KIT_FEE_TOO_HIGH",
   "BIDDING_MISMATCH",
   "NOT_ELIGIBLE",
   "LIST_FULL",
@@ -286,7 +288,7 @@ function findOwnBid(
   return own;
 }
 
-/** Checks eligibility and the licence, and reads the current kit fee. `before` is the bid being improved. */
+/** Checks eligibility, the licence and the current kit fee. `before` is the bid being improved. */
 function checkResources(
   ctx: Context,
   rfq: Rfq,
@@ -296,14 +298,20 @@ function checkResources(
 ): Pick<Bid, "resources" | "feeSeq" | "fee"> {
   checkEligible(ctx, rfq.eligibility, resources);
   requireRoleUntil(ctx, ctx.acting, "maker", rfq.decidedBy);
+
   const { licence } = resources;
   // An unchanged licence is not checked again. Otherwise a rival that owns the design could revoke it to stop
   // this bidder from lowering its price.
   const isUnchanged = isSameId(licence, before?.resources.licence);
   if (licence !== undefined && !isUnchanged) requireLicenceUntil(ctx, licence, rfq.decidedBy);
+
   // The design version's status is not checked, because retiring the version must not block bids.
   const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: resources.kit });
-  checkDues({ table: rfq.table, fee, currency: rfq.agreement.currency }, maxDuesPerUnit);
+  const { currency } = rfq.agreement;
+  checkDues({ table: rfq.table, fee, currency }, maxDuesPerUnit);
+  const max = maxKitFee(rfq.maxUnitPrice);
+  check(fee <= max, "KIT_FEE_TOO_HIGH", { max, currency });
+
   return { resources, feeSeq, fee };
 }
 
@@ -354,7 +362,7 @@ const placeBid = operation({
   staffCost: { counted: "The deposit, and a transfer without a quantity" },
   isDisposal: true,
   description:
-    "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
+    "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`, or if the kit fee exceeds a tenth of the RFQ's highest unit price.",
   codes: [...BID_CODES, "QUOTE_OUT_OF_BOUNDS", "BID_NOT_IMPROVED"],
   events: [quoted, statusChanged],
   objects: (fields) => [fields.rfq],
@@ -410,7 +418,7 @@ export const commit = operation({
   staffCost: { counted: "The deposit, and a transfer without a quantity" },
   isDisposal: true,
   description:
-    "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
+    "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`, or if the kit fee exceeds a tenth of the RFQ's highest unit price.",
   codes: BID_CODES,
   events: [committed],
   objects: (fields) => [fields.rfq],
