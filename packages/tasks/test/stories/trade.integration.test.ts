@@ -78,7 +78,9 @@ taskStories("trade", {
     }
   },
 
-  async "the buyer is told of a bid's kit fee, and a bidder can drop a kit whose fee is too high"(story) {
+  async "the buyer's summaries show a bid's kit fee, and a bidder can drop a kit whose fee is too high"(
+    story,
+  ) {
     const kit = await createKit(story);
     const published = await story.run(
       'trade rfq create "Wheel hub" --max-price 15 --closes 1h --choose-within 1d --as cy',
