@@ -1,5 +1,6 @@
 /** Honest work during which a warning could miss defective goods, or a block could stop sound ones. */
 import { DAY, type Id, must } from "@touchmark/core";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, recalls } from "../../src/records/recalls.ts";
@@ -147,6 +148,44 @@ describe("a job that starts on a second lot after its first batch", () => {
 
     it.mustSend("Cert", { kind: "lot.unblock", lot: second });
     it.spread();
+    expect([sold, kept].flatMap(causesOn)).toEqual([]);
+  });
+
+  function voteAgainst(name: string): void {
+    expect(enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id(name) })).toBe(
+      "EXECUTED",
+    );
+    it.spread();
+  }
+
+  test("RC-7 a vote against the maker withdraws its recall, and keeps the warning of an open block", () => {
+    const { second, sold, kept } = produceTwoBatches();
+    block(second);
+    it.recall("Mia", { kind: "lot", id: kept });
+    it.spread();
+    expect(causesOn(kept)).toEqual(["correction", "recall"]);
+
+    voteAgainst("Mia");
+
+    expect([sold, kept].map(causesOn)).toEqual([["correction"], ["correction"]]);
+    expect(tryUse(sold)).toBe("LOT_RECALLED");
+  });
+
+  test.each<readonly [string, (blocked: Id<"lot">, warning: Id<"rcll">) => unknown]>([
+    ["the certifier lifts the block", (lot) => it.mustSend("Cert", { kind: "lot.unblock", lot })],
+    ["a vote withdraws the certifier's notices", () => voteAgainst("Cert")],
+    [
+      "a vote withdraws the warning alone",
+      (_, recall) => enact(it.ledger, { kind: "recall.withdraw", recall }),
+    ],
+  ])("RC-15 after a vote against the maker, the warning of a block ends when %s", (_, end) => {
+    const { second, sold, kept } = produceTwoBatches();
+    block(second);
+    voteAgainst("Mia");
+
+    end(second, must(it.failuresOn(kept)[0], "the block's warning"));
+    it.spread();
+
     expect([sold, kept].flatMap(causesOn)).toEqual([]);
   });
 

@@ -42,6 +42,7 @@ import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../../sha
 import { applyRecall } from "../../shared/warnings/marks.ts";
 import { advanceMarks, endRecall, openRecall } from "../../shared/warnings/notices.ts";
 import {
+  blockerOf,
   queueOf,
   queueWork,
   RECALL_SPREAD,
@@ -151,7 +152,9 @@ function isWithdrawnInBulk(ctx: Context, id: Id<"rcll">): boolean {
   const { status, cause, as } = ctx.require(recalls, id);
   const isOwnFinding =
     isQualityCause(cause) && cause !== "correction" && (as === "owner" || as === "producer");
-  return status === "OPEN" && !isOwnFinding;
+  // RC-15: this warning is the certifier's finding, and ends with its block.
+  const standsForBlock = blockerOf(ctx, id) !== undefined;
+  return status === "OPEN" && !isOwnFinding && !standsForBlock;
 }
 
 /** Takes one turn, and returns the steps left. */
