@@ -1,11 +1,18 @@
-/** Cy orders one free pump, and returns it with a request to deliver it again. Mia's clerk handles the return. */
+/** Cy orders a free sample, and returns it with a request to deliver it again. Mia's clerk handles the return. */
 
-import { must } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { DAY, type Id, must } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { installedLine } from "../../src/records/bills.ts";
-import { idIn } from "../modules/certification/world.ts";
+import { idIn, quantity } from "../modules/certification/world.ts";
+import { difference } from "../modules/purchasing/purchasing-fixture.ts";
 import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { digestOf } from "../support/parties.ts";
+
+function grantDailyTransfers(mia: Company, pieces: number): void {
+  const grants = [{ effect: "transfer", daily: { quantity: quantity(pieces), unit: "pcs" } }];
+  expect(mia.code("Mia", { ...mia.updateOp("clerk", "warehouse"), grants })).toBe("ok");
+}
 
 /** Mia has two pumps with a motor each, and Cy has received the first. */
 function deliveredSample() {
@@ -61,10 +68,12 @@ test.each(["return", "lower"] as const)(
   },
 );
 
-test("RT-8 a clerk replaces a complete assembly alone", () => {
+test("RT-8 a clerk replaces a complete assembly only with a transfer grant", () => {
   const { it, mia, shipment, shipAnother } = deliveredSample();
   const accept = it.receiveOp(it.adjustment(shipment, 1, { reopens: true }));
+  expect(mia.code("clerk", accept)).toBe("APPROVAL_NEEDED");
 
+  grantDailyTransfers(mia, 1);
   expect([mia.code("clerk", accept), shipAnother()]).toEqual(["ok", "ok"]);
 });
 
@@ -73,4 +82,83 @@ test("RT-8 a clerk accepts a stripped assembly alone if the order does not reope
   removeMotor();
 
   expect(mia.code("clerk", it.receiveOp(it.adjustment(shipment, 1)))).toBe("ok");
+});
+
+describe("a free sample of a lot", () => {
+  const SAMPLE = 100;
+
+  function orderedSample() {
+    const it = new ReturnFixture();
+    const order = it.confirmed({ lines: [it.line(SAMPLE, 0, 1)] });
+    const mia = new Company(it.ledger, "Mia").appoint("Mia", "clerk", "warehouse");
+    const tryShip = (pieces: number) => mia.code("clerk", it.despatchOp(pieces, { order }));
+
+    function ship(): Id<"ship"> {
+      const sent = mia.send("clerk", [it.despatchOp(SAMPLE, { order })]);
+      return idIn(sent, "shipment.despatched", "ship", "shipment");
+    }
+
+    function deliver(): Id<"ship"> {
+      const shipment = ship();
+      it.mustSend("Cy", it.receiveOp(shipment));
+      return shipment;
+    }
+
+    return { it, mia, ship, tryShip, deliver };
+  }
+
+  function failOp(lot: Id<"lot">) {
+    return { kind: "lot.inspect", lot, verdict: "FAIL", reworked: [], digest: digestOf("report") };
+  }
+
+  test.each([
+    ["return", true, "APPROVAL_NEEDED"],
+    ["lower", true, "APPROVAL_NEEDED"],
+    ["return", false, "ok"],
+    ["lower", false, "ok"],
+  ] as const)(
+    "RT-8 a clerk without grants cannot replace a failed sample after a %s (reopens: %s)",
+    (purpose, reopens, code) => {
+      const { it, mia, tryShip, deliver } = orderedSample();
+      const shipment = deliver();
+      const failed = idIn(it.mustSend("Cy", failOp(it.lotsOf(shipment).id)), "lot.inspected", "lot", "lot");
+      const back = it.adjustment(shipment, SAMPLE, { purpose, reopens }, failed);
+
+      expect(mia.code("clerk", it.receiveOp(back, { ...difference({}), acknowledged: 1 }))).toBe(code);
+      expect(tryShip(1)).not.toBe("ok");
+    },
+  );
+
+  test("RT-8 a customer cannot fail a sample that it rejects, although the clerk can send another", () => {
+    const { it, ship, tryShip } = orderedSample();
+    const shipment = ship();
+    const failure = failOp(it.lotsOf(shipment).id);
+    expect(it.trySend("Cy", failure)).toBe("NOT_YOURS");
+
+    it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: SAMPLE })));
+    expect([it.trySend("Cy", failure), tryShip(SAMPLE)]).toEqual(["NOT_YOURS", "ok"]);
+  });
+
+  test("RT-8 a daily grant is charged for the accepted quantity of each reopening return", () => {
+    const { it, mia, tryShip, deliver } = orderedSample();
+    grantDailyTransfers(mia, 30);
+    const shipment = deliver();
+    const sendBack = (pieces: number) =>
+      it.adjustment(shipment, pieces, { reopens: true, until: it.after(7n * DAY) });
+
+    expect(mia.code("clerk", it.receiveOp(sendBack(40), difference({ rejected: 10 })))).toBe("ok");
+    expect([tryShip(31), tryShip(30)]).toEqual(["LINE_EXCEEDED", "ok"]);
+
+    const acceptMore = it.receiveOp(sendBack(1));
+    expect(mia.code("clerk", acceptMore)).toBe("APPROVAL_NEEDED");
+    it.ledger.wait(DAY);
+    expect(mia.code("clerk", acceptMore)).toBe("ok");
+  });
+
+  test("RT-8 a clerk without grants can reject a reopening return", () => {
+    const { it, mia, deliver } = orderedSample();
+    const back = it.adjustment(deliver(), SAMPLE, { reopens: true });
+
+    expect(mia.code("clerk", it.receiveOp(back, difference({ rejected: SAMPLE })))).toBe("ok");
+  });
 });

@@ -101,7 +101,7 @@ function warehouseDay(): readonly string[] {
     receiver.does(world.receiveOp(shipment, difference({ missing: 1, damaged: 2 })));
   }
 
-  // A free sample comes back unchanged, and is delivered again.
+  // A free sample comes back, and is delivered again. Reopening the order needs a grant or an approval (RT-8).
   const sample = world.confirmed({ lines: [{ ...world.line(1, 0, 1), version: world.version }] });
   const delivery = shipmentIn(sender.does(world.despatchOp(world.liveUnit(), { order: sample })));
   receiver.does(world.receiveOp(delivery));
@@ -225,7 +225,7 @@ interface Day {
 const DAYS: Readonly<Record<Exclude<StaffRole, "viewer">, Day>> = {
   buyer: { run: buyerDay, approvals: ["purchase.agree", "shipment.adjust"] },
   production: { run: productionDay, approvals: ["order.accept"] },
-  warehouse: { run: warehouseDay, approvals: ["lot.lose"] },
+  warehouse: { run: warehouseDay, approvals: ["shipment.receive", "lot.lose"] },
   quality: { run: qualityDay, approvals: ["recall.offerRemedy"] },
   finance: { run: financeDay, approvals: [] },
   integration: { run: integrationDay, approvals: [] },

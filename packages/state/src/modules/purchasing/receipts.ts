@@ -181,7 +181,9 @@ export const receive = operation({
   who: "The receiver",
   // An order's cost counted when the buyer committed to it. Any other price counts against the signer's limit.
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
-  staffCost: { counted: "A price or a credit, warnings, and replacing a changed unit as a transfer" },
+  staffCost: {
+    counted: "A price or a credit, warnings, and the quantity that a return reopens, as a transfer",
+  },
   usesQueueReserve: true,
   description:
     "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. The price of a return or a lower receipt is its credit, which is settled at once. `credited`, if set, must be the total of your earlier credits for that delivery.",

@@ -20,6 +20,7 @@ import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { unitDepartures } from "../../records/units.ts";
 import { hasRefundSince, recordReturn } from "../../shared/digital-thread/repayments.ts";
 import { requireOwnUnit } from "../../shared/digital-thread/transitions.ts";
+import { ONE_PIECE } from "../../shared/goods/effects.ts";
 import { authorOf, correctionFields } from "../../shared/stock/corrections.ts";
 import { purchaseChanged } from "../../shared/stock/purchase-events.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../../shared/stock/stock.ts";
@@ -301,6 +302,15 @@ function creditReturn(
   }
 }
 
+/** RT-8: staff can ship a reopened line alone, so a buyer could strip or fail one replacement after another. */
+function reportReplacements(ctx: Context, { items }: Shipment): void {
+  for (const { goods, receipt } of items) {
+    const unit = goods.kind === "lot" ? ctx.require(lots, goods.id).unit : ONE_PIECE.unit;
+    const quantity = receipt?.accepted ?? ZERO;
+    ctx.reportGoods({ kind: "effect", effect: "transfer", size: { quantity, unit } });
+  }
+}
+
 /** RT-3, RT-4: applies the accepted part of an adjustment that has just been received. */
 export function acceptAdjustment(
   ctx: Context,
@@ -336,13 +346,9 @@ export function acceptAdjustment(
     reason: "the delivery has had another credit",
   });
 
-  const returnedUnits = requireCreditableUnits(ctx, shipment, items);
+  if (adjusts.reopens) reportReplacements(ctx, record);
 
-  // RT-8: staff can ship the reopened line alone, so the buyer could collect the parts of one unit after another.
-  const replacesChangedUnit = adjusts.reopens && returnedUnits.some((it) => it.hasChanged);
-  if (replacesChangedUnit) ctx.reportGoods({ kind: "effect", effect: "transfer" });
-
-  for (const { unit } of returnedUnits) {
+  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) {
     // RT-2: the supplier has seen only earlier refunds. Parts cannot change in transit.
     check(!hasRefundSince(ctx, unit, despatchedAt), "TERMS_CHANGED", {
       unit,

@@ -189,7 +189,9 @@ test("RT-8 attack: cycles of returns and deliveries stay within the limits of bo
   const it = new ReturnFixture();
   const { shipment, order } = it.delivery();
   const cy = new Company(it.ledger).hire("Ada", "buyer").allow("Ada", "buyer", ["transfer"], 500);
-  const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse", 500);
+  const mia = new Company(it.ledger, "Mia")
+    .hire("Ben", "warehouse")
+    .allow("Ben", "warehouse", ["transfer"], 500);
   const sent = cy.send("Ada", [it.adjustOp(shipment, 30, { reopens: true })]);
   expect(mia.code("Ben", it.receiveOp(idIn(sent, "shipment.despatched", "ship", "shipment")))).toBe("ok");
   const again = it.despatched(30, { order });
