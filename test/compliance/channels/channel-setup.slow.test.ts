@@ -254,7 +254,7 @@ test("N-464 the channel opens when every founder has joined, and a repeated join
   await expect(joinChannel(clientOf("cast"), { genesis })).rejects.toThrow("does not list you as a guest");
   await expect(join("bolt", genesis)).rejects.toBe(SENT);
   expect(main.require(channels, genesis.id).status).toBe("OPEN");
-  expect(summaries).toHaveLength(2);
+  expect(summaries.map((it) => it.terms)).toEqual([undefined, undefined]);
   const shown = summaries.at(-1)?.notes?.join("\n");
   for (const text of ["Founder acme (acct1", "fundBps=0, windowMin=1d"]) expect(shown).toContain(text);
   expect(shown).toContain(`Ledger version at genesis: ${LEDGER_VERSION}`);

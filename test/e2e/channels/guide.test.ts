@@ -83,6 +83,16 @@ async function follow(block: Block | undefined, actors = block?.actors ?? []): P
   return outputs;
 }
 
+/** H-22: --yes alone does not accept the channel's past. Returns the terms that the refusal showed. */
+async function joinLater(member: Organisation, command: string): Promise<string> {
+  const refusal = await member.failure(`${command} --yes`);
+  expect(refusal).toContain("this channel has run without you");
+
+  const flag = must(/--accept-terms \w+/.exec(refusal)?.[0], "the flag that accepts the terms");
+  await member.run(`${command} --yes ${flag}`);
+  return refusal;
+}
+
 function eventually<T>(check: () => Promise<T>): Promise<T> {
   return vi.waitFor(check, { timeout: WAIT_MS_MAX, interval: POLL_INTERVAL_MS });
 }
@@ -225,7 +235,11 @@ describe("one channel, with a separate home for each organisation", () => {
     expect(`${first}${second}`).not.toContain("invitation");
     expect(third).toContain("supply-invitation-otto.json");
     await sue.stop();
-    await follow(newAccept);
+    expect(await joinLater(otto, must(newAccept?.lines[0], "the command to join"))).toContain(
+      "Former members: none",
+    );
+    expect(newAccept?.lines.slice(1)).toEqual([START]);
+    otto.start(START);
     await untilReady(otto);
     await untilMembers(mia, max, sue, moe, otto);
     await otto.run("touchmark channel deposit supply 5 EUR --yes");
@@ -257,7 +271,8 @@ describe("one channel, with a separate home for each organisation", () => {
     expect(await runExample(addChannelMember, miasHost, example)).toContain("2 more members must");
     for (const member of [moe, otto])
       await member.run("touchmark channel add supply supply-request-sue.json --yes");
-    await sue.run("touchmark channel join supply --invitation supply-invitation-sue.json --yes");
+    const rejoin = "touchmark channel join supply --invitation supply-invitation-sue.json";
+    expect(await joinLater(sue, rejoin)).toContain("Former members: sue");
     sue.start(START);
     await untilMembers(mia, max, sue, moe, otto);
     await mia.run("touchmark pay transfer sue 3 EUR --channel supply --yes");

@@ -14,6 +14,7 @@ import {
   channels,
   channelValidators,
   type GenesisParticipant,
+  includesId,
   keys,
   type Op,
   SINGLETON_KEY,
@@ -26,6 +27,7 @@ import type { PeerList } from "../../records/node-access.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Run } from "../../runtime/run.ts";
 import type { Summary } from "../../runtime/summary.ts";
+import { termsDigest } from "../../runtime/terms.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
 import { checkChannelSettings } from "./safe-settings.ts";
 
@@ -79,7 +81,7 @@ export const joinChannel = task({
   title: "Join a channel",
   summary: "Ask to join a channel, or accept an invitation",
   details:
-    "Checks the invitation against the main chain, and signs the terms there. Only the command line does this, because it needs your node.",
+    "Checks the invitation against the main chain, and signs the terms there. If the channel has run without you, you must also accept its founders and former members. Only the command line does this, because it needs your node.",
   examples: ["parts --invitation parts-invitation.json --as max", "parts --as max"],
   input: { genesis: genesisField, validator: validatorField.optional() },
   execute: join,
@@ -128,7 +130,12 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
 
   const confirm = async () => {
     if (!isOpen) warnOfSmallSet(main, genesis);
-    await main.confirmNow(await summaryOf(main, input, founders, record));
+    const summary = await summaryOf(main, input, founders, record);
+
+    // A guest cannot deposit, and a current member only brings a new node.
+    const isLaterMember =
+      isOpen && validator !== undefined && !record.members.some((it) => equalBytes(it.account, me));
+    await main.confirmNow(isLaterMember ? await withPastAsTerms(main, summary, founders, record) : summary);
   };
   if (validator === undefined) {
     await confirm();
@@ -262,6 +269,15 @@ async function requireOwnEntry(
   }
 }
 
+async function accountLabel(main: TaskClient, account: Id<"acct">): Promise<string> {
+  return `${await participantName(main, account)} (${shortId("acct", account)})`;
+}
+
+async function accountList(main: TaskClient, accounts: readonly Id<"acct">[]): Promise<string> {
+  const labels = await Promise.all(accounts.map((it) => accountLabel(main, it)));
+  return labels.join(", ") || "none";
+}
+
 async function summaryOf(
   main: TaskClient,
   { genesis, validator, registers }: JoinInput,
@@ -269,7 +285,7 @@ async function summaryOf(
   record: Channel | undefined,
 ): Promise<Summary> {
   const { id, body, terms } = genesis;
-  const label = async (it: Id<"acct">) => `${await participantName(main, it)} (${shortId("acct", it)})`;
+  const label = (account: Id<"acct">) => accountLabel(main, account);
 
   const lines = [
     { label: "Arbiter", value: await label(terms.arbiter) },
@@ -279,17 +295,16 @@ async function summaryOf(
   const describe = async ({ entry, account, validator: key }: Founder) =>
     `${key === undefined ? "Guest" : "Founder"} ${await label(account)}: ${entry.roles.join(", ") || "no roles"}`;
   const current = record === undefined || record.status === "PROPOSED" ? undefined : record.members;
-  const arbiterLabels = founders.filter((it) => isListedArbiter(genesis, it)).map((it) => label(it.account));
+  const arbiters = founders.filter((it) => isListedArbiter(genesis, it)).map((it) => it.account);
+  const members = current?.map((it) => it.account);
   const founderNotes = await Promise.all(founders.map(describe));
-  const arbiters = await Promise.all(arbiterLabels);
-  const members = current && (await Promise.all(current.map((it) => label(it.account))));
 
   const notes = [
     "",
     `Channel id: ${idToText("chan", id)}`,
     ...founderNotes,
-    `Arbiters for orders, at genesis: ${arbiters.join(", ") || "none"}`,
-    ...(members ? [`Members now: ${members.join(", ")}`] : []),
+    `Arbiters for orders, at genesis: ${await accountList(main, arbiters)}`,
+    ...(members ? [`Members now: ${await accountList(main, members)}`] : []),
     ...body.currencies.map(({ code }) => `Currency ${code} is issued inside the channel.`),
     `Ledger version at genesis: ${body.ledgerVersion}`,
     `Optional domains: ${body.domains.join(", ")}`,
@@ -301,6 +316,30 @@ async function summaryOf(
     ...(validator ? ["A quorum of the members can take all the money deposited in the channel."] : []),
   ];
   return { title: `${registers === true ? "Create" : "Join"} the channel ${body.name}`, lines, notes };
+}
+
+/**
+ * H-22: an earlier quorum can have taken deposits that are yet to be made, and no record shows it. The caller can
+ * only decide whether it trusts the earlier members, so a script must not accept them unseen.
+ */
+async function withPastAsTerms(
+  main: TaskClient,
+  summary: Summary,
+  participants: readonly Founder[],
+  { genesis, accounts, members }: Channel,
+): Promise<Summary> {
+  const founders = participants.filter((it) => it.validator !== undefined).map((it) => it.account);
+  const current = members.map((it) => it.account);
+  const former = accounts.filter((it) => !includesId(current, it));
+
+  const notes = [
+    ...(summary.notes ?? []),
+    "",
+    `Founded by: ${await accountList(main, founders)}`,
+    `Former members: ${await accountList(main, former)}`,
+    "WARNING: this channel has run without you. Its founders, or any later quorum, could have emptied the pool or prepared to take your deposits, and no check shows that. Deposit only if you trust its founders and its former and current members. If you expected to be a founder, do not join, and ask for a new channel.",
+  ];
+  return { ...summary, notes, terms: termsDigest(genesis, founders, current, former) };
 }
 
 function parameterNotes({ body }: ChannelGenesis): readonly string[] {
