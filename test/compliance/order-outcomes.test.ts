@@ -14,7 +14,13 @@ function ruled(fixture: OrderFixture, paymentTerms?: PaymentTerms): Id<"ordr"> {
   const order = fixture.disputed({ paymentTerms });
   const voidUnits = fixture.order(order).units.slice(0, 1);
   const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 2_500, bondBps: 5_000, inspectionBps: 2_500 };
-  fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("reasons") });
+  fixture.mustSend("Arb", {
+    kind: "order.rule",
+    order,
+    ruling,
+    digest: digestOf("reasons"),
+    received: fixture.order(order).received,
+  });
   return order;
 }
 

@@ -56,7 +56,13 @@ test.each([
       feeOnBuyerBps,
       bondBps,
     };
-    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("grounds") });
+    fixture.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: digestOf("grounds"),
+      received: fixture.order(order).received,
+    });
     const { ledger } = fixture;
     const record = fixture.order(order);
     const payouts = settlementPayouts(ledger.view, record, settlementOf(record, ruling, ledger.now));

@@ -3,7 +3,14 @@
 import { op } from "@touchmark/client";
 import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 import { equalBytes, type Id } from "@touchmark/core";
-import { acknowledgementOfUnit, finalDeadline, type Op, unitCertificates, units } from "@touchmark/state";
+import {
+  acknowledgementOfUnit,
+  finalDeadline,
+  isInProduction,
+  type Op,
+  unitCertificates,
+  units,
+} from "@touchmark/state";
 import {
   batchesOf,
   counted,
@@ -13,7 +20,7 @@ import {
   readUnitProcess,
   withProvenState,
 } from "@touchmark/tasks/internal";
-import { isInProduction, type OrderProduction, type SealedUnit } from "@touchmark/tasks/internal/trade";
+import type { OrderProduction, SealedUnit } from "@touchmark/tasks/internal/trade";
 import type { Commitment } from "./commitments.ts";
 import { type AgentContext, type FoundOrder, reserveCosts } from "./context.ts";
 import { Waiting } from "./declined.ts";

@@ -1,13 +1,12 @@
 /** Takes an order from acceptance to payment. Each call takes the next step that proven state allows. */
 import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
-import { orderOutcomes, orders } from "@touchmark/state";
+import { isInProduction, orderOutcomes, orders } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks/internal";
 import {
   assembleOrder,
   CANCELLATION_TEXTS,
   describeGoods,
-  isInProduction,
   type OrderPart,
   type ProductionStep,
   productionSteps,

@@ -2,6 +2,7 @@
 
 import { equalBytes, idToText, must, Quantity, utf8Length } from "@touchmark/core";
 import {
+  isInProduction,
   isPurchaseOpen,
   type LotQuantities,
   lineAmount,
@@ -26,7 +27,6 @@ import {
   receiveShipment,
   shipmentWarnings,
 } from "@touchmark/tasks/internal/purchasing";
-import { isInProduction } from "@touchmark/tasks/internal/trade";
 import { type AgentContext, type FoundOrder, reserveCosts } from "./context.ts";
 import { Declined, Waiting } from "./declined.ts";
 import type { MaterialSource } from "./policy.ts";

@@ -212,7 +212,13 @@ test("A-6 a maker cannot use an earlier offer to take back a unit that the buyer
   const custody = { unit: must(it.order(order).units[0], "a unit"), what: "custody" };
   const offer = { kind: "unit.offer", ...custody, to: it.ledger.id("Mia"), until: it.ledger.now + 90n * DAY };
   it.mustSend("Cy", offer, { kind: "order.dispute", order, digest });
-  it.mustSend("Arb", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest });
+  it.mustSend("Arb", {
+    kind: "order.rule",
+    order,
+    ruling: PAY_IN_FULL,
+    digest,
+    received: it.order(order).received,
+  });
   expect(it.code("Mia", { kind: "unit.accept", ...custody })).toBe("WRONG_STATUS");
   it.ledger.wait(30n * DAY);
   expect([it.order(order).status, it.code("Mia", { kind: "unit.accept", ...custody })]).toEqual([

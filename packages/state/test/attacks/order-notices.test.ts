@@ -242,7 +242,13 @@ describe("changes to a pending outcome", () => {
       const deal = carried().waitUntilLeft(7n * DAY + MINUTE);
       const { it, order } = deal;
       it.mustSend("Cy", { kind: "order.dispute", order, digest });
-      it.mustSend("Arb", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest });
+      it.mustSend("Arb", {
+        kind: "order.rule",
+        order,
+        ruling: PAY_IN_FULL,
+        digest,
+        received: it.order(order).received,
+      });
       if (isDelivered) deal.waitUntilLeft(MINUTE).hand("Moe", "Cy");
       waitForEnd(deal);
       return deal.gains("Cy", "Mia");
@@ -384,7 +390,13 @@ describe("AR-6 a buyer that wants no ruling", () => {
     passDeadline(deal);
     const step = { action: "rule", role: "arbiter", by: it.ledger.id("Backup") };
     expect(nextStepsFor(deal, "Backup")?.steps).toContainEqual(step);
-    const rule = { kind: "order.rule", order, ruling: { ...PAY_IN_FULL, ...MAKER_NOT_AT_FAULT }, digest };
+    const rule = {
+      kind: "order.rule",
+      order,
+      ruling: { ...PAY_IN_FULL, ...MAKER_NOT_AT_FAULT },
+      digest,
+      received: it.order(order).received,
+    };
     expect([it.trySend("Arb", rule), it.trySend("Backup", rule)]).toEqual(["NOT_YOURS", "ok"]);
     waitForEnd(deal);
     expect(deal.gains("Mia", "Arb", "Backup")).toEqual([2 * SHARE, 0, ARBITER_FEE]);

@@ -258,7 +258,13 @@ describe("a reading that uses up the life of an order's unit", () => {
     const digest = digestOf("a complaint");
     receive();
     it.mustSend("Cy", { kind: "order.dispute", order, digest });
-    it.mustSend("Arb", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest });
+    it.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling: PAY_IN_FULL,
+      digest,
+      received: it.order(order).received,
+    });
     expect(useUp(by)).toBe("SERVICE_NOT_AUTHORISED");
   });
 

@@ -100,7 +100,13 @@ describe("an escrow order", () => {
     const approve = approverOf(it.ledger, "production");
 
     const ruling = { ...GIFT.ruling, feeOnBuyerBps: 10_000 };
-    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    it.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: digestOf("why"),
+      received: it.order(order).received,
+    });
     expect(approve(1, { kind: "order.approve", order, proposal: { kind: "settle", ruling } })).toBe("ok");
   });
 });

@@ -106,7 +106,7 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   }
   const ruling = { voidUnits: units, buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
   it.mustSend("Cy", { kind: "order.dispute", order, digest });
-  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: it.order(order).received });
   const proposal = { kind: "settle", ruling: { ...ruling, buyerBps: 1 } };
   it.mustSend("Mia", { kind: "order.propose", order, proposal });
   it.mustSend("Cy", { kind: "order.approve", order, proposal });

@@ -87,7 +87,12 @@ function rule(deal: Deal): boolean {
   const by = world.view.nextSteps(order)?.steps.find((it) => it.action === "rule")?.by;
   const isIdle = scenario.hasIdleArbiter && by === ops.ORDER_TERMS.arbiter;
   if (by === undefined || isIdle || scenario.disputes === "undecided") return false;
-  return world.send(by, { kind: "order.rule", order, ruling: fairOutcome(deal), digest: DOCUMENT }) === OK;
+
+  const received = world.view.order(order)?.received;
+  return (
+    world.send(by, { kind: "order.rule", order, ruling: fairOutcome(deal), digest: DOCUMENT, received }) ===
+    OK
+  );
 }
 
 /**

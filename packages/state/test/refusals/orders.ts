@@ -14,7 +14,11 @@ type Proposal = Extract<Op, { kind: "order.propose" }>["proposal"];
 
 const digest = digestOf("why");
 const RULING: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
-const SETTLE: Proposal = { kind: "settle", ruling: RULING };
+const SETTLE: Proposal & { kind: "settle" } = {
+  kind: "settle",
+  ruling: RULING,
+  inspectionEarned: amount(1_200),
+};
 const NO_ORDER = toId("ordr", new Uint8Array(20));
 const NO_OFFER = toId("offr", new Uint8Array(20));
 const NO_UNIT = toId("unit", new Uint8Array(20));
@@ -36,7 +40,7 @@ function take(offer: Id<"offr">, quantity = 1) {
 }
 
 function rule(order: Id<"ordr">, ruling = RULING) {
-  return { kind: "order.rule", order, ruling, digest } as const;
+  return { kind: "order.rule", order, ruling, digest, received: [] } as const;
 }
 
 function dispute(order: Id<"ordr">) {
@@ -262,6 +266,7 @@ const FULFILMENT = casesOf(setUp, {
     NOT_YOURS: (it) => it.code("Backup", rule(it.disputed())),
     WRONG_STATUS: (it) => it.code("Arb", rule(it.delivered())),
     INVALID_VOID_UNITS: (it) => it.code("Arb", rule(it.disputed(), { ...RULING, voidUnits: [NO_UNIT] })),
+    TERMS_INCOMPLETE: (it) => it.code("Arb", { ...rule(it.disputed()), received: undefined }),
   },
   "order.note": {
     ok: (it) => it.code("Ivo", { kind: "order.note", order: it.place(), digest }),
@@ -329,6 +334,8 @@ const AGREEMENTS = casesOf(setUp, {
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.propose", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => it.code("Max", { kind: "order.propose", order: it.delivered(), proposal: SETTLE }),
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: SETTLE }),
+    TERMS_CHANGED: (it) =>
+      it.code("Cy", { kind: "order.propose", order: it.ready(), proposal: { kind: "cancel" } }),
     QUANTITY_EXCEEDED: (it) => {
       const order = it.accepted();
       it.code("Cy", { kind: "order.propose", order, proposal: amendment(it, order, { quantity: 4 }) });
@@ -346,7 +353,7 @@ const AGREEMENTS = casesOf(setUp, {
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.approve", order: it.place(), proposal: SETTLE }),
     TERMS_CHANGED: (it) => it.code("Cy", { kind: "order.approve", order: it.delivered(), proposal: SETTLE }),
     INVALID_VOID_UNITS: (it) =>
-      agree(it, it.delivered(), { kind: "settle", ruling: { ...RULING, voidUnits: [NO_UNIT] } }),
+      agree(it, it.delivered(), { ...SETTLE, ruling: { ...RULING, voidUnits: [NO_UNIT] } }),
     FEE_ALREADY_EARNED: (it) => {
       const order = inspected(it);
       agree(it, order, amendment(it, order, { inspectionFee: amount(1) }));

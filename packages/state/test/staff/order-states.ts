@@ -93,7 +93,13 @@ export class Deal extends FabricationFixture {
   /** By default, the buyer pays nothing and gets the bond. */
   rule(changes: Partial<Ruling> = { voidUnits: this.units, bondBps: BPS }): this {
     const ruling = { ...PAY_IN_FULL, ...changes };
-    this.mustSend("Arb", { kind: "order.rule", order: this.id, ruling, digest: digestOf("reasons") });
+    this.mustSend("Arb", {
+      kind: "order.rule",
+      order: this.id,
+      ruling,
+      digest: digestOf("reasons"),
+      received: this.order(this.id).received,
+    });
     return this;
   }
 

@@ -1,10 +1,10 @@
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { currentArbiter, isOrderEnded, type Order, orders, rfqs } from "@touchmark/state";
+import { currentArbiter, isInProduction, isOrderEnded, type Order, orders, rfqs } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
 import { isVerifiedAs } from "../../indexer/inbox-rule.ts";
 import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { examineMakers } from "./makers.ts";
-import { isInProduction, orderEntries } from "./order-inbox.ts";
+import { orderEntries } from "./order-inbox.ts";
 import { loadProcesses } from "./order-process.ts";
 import { bidEntries, buyerEntries, makerEntries, revealDeadline, sealedBidders } from "./rfq-inbox.ts";
 import { matchOf } from "./rfq-matches.ts";

@@ -5,6 +5,7 @@ import {
   acknowledgementOfUnit,
   dismissalOf,
   isComplete,
+  isInProduction,
   isOrderEnded,
   jobRequirement,
   jobs,
@@ -19,12 +20,6 @@ import {
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { nextStep } from "./order-process.ts";
 import { OrderSteps } from "./order-steps.ts";
-
-const PRODUCTION_STATUSES: readonly Order["status"][] = ["ACCEPTED", "MAKING", "READY"];
-
-export function isInProduction({ status }: Order): boolean {
-  return PRODUCTION_STATUSES.includes(status);
-}
 
 /** The entries of the parties that the order names. Its financier finds the order through the advance. */
 export function* orderEntries(

@@ -24,7 +24,11 @@ const DISPUTES: Readonly<Record<string, () => Dispute>> = {
     const it = new OrderFixture();
     const order = it.disputed();
     it.ledger.wait(RULING_TERM);
-    return [it.ledger, "Backup", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest }];
+    return [
+      it.ledger,
+      "Backup",
+      { kind: "order.rule", order, ruling: PAY_IN_FULL, digest, received: it.order(order).received },
+    ];
   },
   file() {
     const it = new FileFixture();

@@ -26,7 +26,7 @@ test("H-16 AR-6 a single arbiter can rule in the backup's term, and is paid once
   const order = it.disputed();
   it.ledger.wait(must(it.order(order).until, "a deadline") + 1n - it.ledger.now);
   const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 10_000, bondBps: 0 };
-  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: it.order(order).received });
   it.ledger.wait(3n * DAY);
   expect([it.order(order).status, ...it.free("Arb")]).toEqual(["SETTLED", 600]);
   expect(accountOf(it.ledger.view, arbiter).dependents).toBe(dependents);

@@ -24,7 +24,8 @@ function cheaper(it: FinanceFixture, order: Id<"ordr">): OrderProposal {
 }
 
 /** Mia proposes, and the friendly buyer tries to approve. */
-function agree(it: FinanceFixture, order: Id<"ordr">, proposal: OrderProposal): string {
+function agree(it: FinanceFixture, order: Id<"ordr">, change: OrderProposal): string {
+  const proposal = it.withEarnings(order, change);
   it.mustSend("Mia", { kind: "order.propose", order, proposal });
   return it.code("Cy", { kind: "order.approve", order, proposal });
 }
@@ -130,7 +131,13 @@ test("FI-14 a ruling needs no consent, other payees lose nothing, and the shortf
   const advance = it.funded(order);
   const proposal = settleWith(8_000);
   it.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
-  it.mustSend("Arb", { kind: "order.rule", order, ruling: proposal.ruling, digest: digestOf("why") });
+  it.mustSend("Arb", {
+    kind: "order.rule",
+    order,
+    ruling: proposal.ruling,
+    digest: digestOf("why"),
+    received: it.order(order).received,
+  });
   const gains = it.gains(PAYEES, () => it.mustSend("Cy", { kind: "order.approve", order, proposal }));
   expect(gains).toEqual([2_697, 1_000, 348, 699, 240, 225]);
   const shortfall = it.invoice(it.advance(advance).shortfall);

@@ -89,7 +89,13 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     const order = it.disputed({ paymentTerms: NET_60 });
     const ruling = { ...NO_RULING, buyerBps: 10_000 };
-    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    it.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: digestOf("why"),
+      received: it.order(order).received,
+    });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
     expect(eventsOf(receipt)).not.toContain("invoice.issued");
     it.expectInvariants();

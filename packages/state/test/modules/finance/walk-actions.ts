@@ -130,7 +130,8 @@ function cancelFinanced(world: World): WalkAction | undefined {
   const [{ order }, { buyer, maker }] = [found[1], record.terms];
   const proposal = world.find(orderProposals, order);
   if (proposal === undefined)
-    return world.by(maker, { kind: "order.propose", order, proposal: { kind: "cancel" } });
+    const inspectionEarned = world.find(orders, order)?.inspectionEarned;
+    return world.by(maker, { kind: "order.propose", order, proposal: { kind: "cancel", inspectionEarned } });
   if (record.proposal?.hasConsent !== true && world.chance(0.8)) return consent(world);
   const other = isSame(record.proposal?.by, buyer) ? maker : buyer;
   return world.by(other, { kind: "order.approve", order, proposal });

@@ -12,7 +12,7 @@ import { OrderFixture } from "./order-fixture.ts";
 const digest = digestOf("why");
 
 function ruleOp(order: Id<"ordr">, ruling: Partial<Ruling> = {}) {
-  return { kind: "order.rule", order, ruling: { ...PAY_IN_FULL, ...ruling }, digest } as const;
+  return { kind: "order.rule", order, ruling: { ...PAY_IN_FULL, ...ruling }, digest, received: [] } as const;
 }
 
 function untilOf(fixture: OrderFixture, order: Id<"ordr">): bigint {
@@ -93,7 +93,7 @@ describe("rulings", () => {
       const fixture = new OrderFixture();
       const order = fixture.disputed();
       fixture.mustSend("Arb", ruleOp(order, ruling));
-      const agreed = { kind: "settle", ruling: PAY_IN_FULL } as const;
+      const agreed = fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL });
       fixture.mustSend("Cy", { kind: "order.propose", order, proposal: agreed });
       fixture.mustSend("Mia", { kind: "order.approve", order, proposal: agreed });
       expect(fixture.order(order).status).toBe("SETTLED");
@@ -137,7 +137,7 @@ describe("rulings", () => {
     fixture.mustSend("Moe", { kind: "order.deliver", order });
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     const voidUnits = [must(taken, "a unit"), must(carried, "a unit")];
-    fixture.mustSend("Arb", ruleOp(order, { voidUnits }));
+    fixture.mustSend("Arb", { ...ruleOp(order, { voidUnits }), received: fixture.order(order).received });
     fixture.ledger.wait(3n * DAY);
     const [one, two, three] = [...voidUnits, must(third, "a unit")].map((it) =>
       fixture.ledger.view.get(units, it),

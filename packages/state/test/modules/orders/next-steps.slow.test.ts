@@ -1,6 +1,6 @@
 /** A-19: compares what `nextSteps` shows each party with what the ledger then does. */
 import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
-import { allows, holds, type Named } from "@touchmark/engine";
+import { allows, holds, includesId, type Named } from "@touchmark/engine";
 import { readAll } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
@@ -38,7 +38,7 @@ const OPERATIONS: Readonly<Record<OrderAction, (it: RandomOrder) => Named | unde
   withdraw: () => ({ kind: "order.withdraw" }),
   make: () => ({ kind: "stub.open", quantity: 1 }),
   ship: () => ({ kind: "order.ship" }),
-  rule: () => ({ kind: "order.rule", ruling: PAY_IN_FULL, digest }),
+  rule: ({ record }) => ({ kind: "order.rule", ruling: PAY_IN_FULL, digest, received: record.received }),
   approveRuling: ({ record: { ruling } }) =>
     ruling && { kind: "order.approve", proposal: { kind: "settle", ruling: ruling.ruling } },
   confirm: () => ({ kind: "order.confirm" }),
@@ -50,8 +50,14 @@ const OPERATIONS: Readonly<Record<OrderAction, (it: RandomOrder) => Named | unde
   dispute: () => ({ kind: "order.dispute", digest }),
   giveEvidence: () => ({ kind: "order.note", digest }),
   amend: ({ record: { terms } }) => ({ kind: "order.propose", proposal: { kind: "amend", terms } }),
-  cancel: () => ({ kind: "order.propose", proposal: { kind: "cancel" } }),
-  settle: () => ({ kind: "order.propose", proposal: { kind: "settle", ruling: PAY_IN_FULL } }),
+  cancel: ({ fixture, order }) => ({
+    kind: "order.propose",
+    proposal: fixture.withEarnings(order, { kind: "cancel" }),
+  }),
+  settle: ({ fixture, order }) => ({
+    kind: "order.propose",
+    proposal: fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL }),
+  }),
 };
 const ACTIONS = Object.keys(OPERATIONS) as readonly OrderAction[];
 /** Notes and handovers are also possible when they do not move the order forward, and are then not listed. */
@@ -169,6 +175,21 @@ function checkSettlement(
   );
 }
 
+/** A-7: no handover after the arbiter's signature makes the buyer pay for the maker's unit, or destroys one. */
+function checkRuledUnits(it: RandomOrder, seen: Seen): void {
+  for (const { id, owner, custodian, status } of unitsOf(it)) {
+    const holder = it.nameOf(custodian);
+    if (includesId(it.seenByArbiter, id)) {
+      if (holder !== "Mia") continue;
+      expect([it.nameOf(owner), status]).toEqual(["Mia", "MADE"]);
+      seen.add("returned after the arbiter signed");
+    } else {
+      expect(status).not.toBe("SCRAPPED");
+      if (holder === "Cy" && status === "MADE") seen.add("accepted after the arbiter signed");
+    }
+  }
+}
+
 /** Lets the deadline pass. `earlier` is what was announced before the last deadline, if nobody has acted since. */
 function checkTimer(it: RandomOrder, earlier: Otherwise | undefined, seen: Seen): Otherwise {
   const { ledger, record: before } = it;
@@ -193,6 +214,7 @@ function checkTimer(it: RandomOrder, earlier: Otherwise | undefined, seen: Seen)
       advance?.status === "FUNDED" ? advance.repayment : 0,
       seen,
     );
+    if (cause === "ruling") checkRuledUnits(it, seen);
     if (earlier?.kind === "overdue") expect(earlier.settlement).toEqual(otherwise.settlement);
     return otherwise;
   }
@@ -216,6 +238,17 @@ function checkTimer(it: RandomOrder, earlier: Otherwise | undefined, seen: Seen)
   return otherwise;
 }
 
+/** A-8: an agreement before shipping pays the inspector only what it had earned when the proposal was made. */
+function checkAgreedInspection(it: RandomOrder, statusBefore: string, seen: Seen): void {
+  const { until, proposal, inspectionEarned } = it.record;
+  if (proposal !== undefined && inspectionEarned > it.earnedAtProposal)
+    seen.add("inspected after a proposal");
+  if (until !== undefined || (statusBefore !== "MAKING" && statusBefore !== "READY")) return;
+
+  expect(moneyOf(it.ledger, "Ivo")).toBe(it.earnedAtProposal);
+  if (it.earnedAtProposal > 0) seen.add("agreed inspection");
+}
+
 function checkOrder(random: Prng, seen: Seen): void {
   const it = new RandomOrder(random);
   const moves = random.below(MOVES_MAX + 1);
@@ -228,6 +261,7 @@ function checkOrder(random: Prng, seen: Seen): void {
     checked = status;
     if (turn < moves && random.below(10) > 0) {
       it.move();
+      checkAgreedInspection(it, status, seen);
       earlier = undefined;
     } else earlier = checkTimer(it, earlier, seen);
   }
@@ -242,6 +276,8 @@ const SITUATIONS = [
   ...["settle after notice", "settle after ruling", "settle after noRuling"],
   ...["settled by a party", "cancelled by a party", "no unit paid", "some units paid", "all units paid"],
   ...["penalty", "forfeited", "inspection", "deferred", "shortfall", "extras", "repayment"],
+  ...["inspected after a proposal", "agreed inspection"],
+  ...["returned after the arbiter signed", "accepted after the arbiter signed"],
   ...ACTIONS.map((it) => `can ${it}`),
 ];
 

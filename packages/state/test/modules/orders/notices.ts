@@ -67,6 +67,10 @@ export function disputeAndRule(it: OrderCase, name: string, change: Partial<Ruli
   const time = must(nextStepsFor(it, name), "the next steps").until;
   const dispute = { kind: "order.dispute", order, digest };
   expect(codeOf(ledger.sendAny({ by: name, ops: [dispute], time }))).toBe("ok");
-  expect(codeOf(ledger.send("Arb", { kind: "order.rule", order, ruling, digest }))).toBe("ok");
+  expect(
+    codeOf(
+      ledger.send("Arb", { kind: "order.rule", order, ruling, digest, received: recordOf(it).received }),
+    ),
+  ).toBe("ok");
   waitForEnd(it);
 }

@@ -5,7 +5,7 @@ import type { Op } from "../../../src/ledger/ledger.ts";
 import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Kit, kits } from "../../../src/records/kits.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
-import { type Order, orders, type Terms } from "../../../src/records/orders.ts";
+import { type Order, type OrderProposal, orders, type Terms } from "../../../src/records/orders.ts";
 import { orderViolations } from "../../invariants/orders.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
@@ -284,6 +284,12 @@ export class OrderFixture {
 
   order(id: Id<"ordr">): Order {
     return must(this.ledger.view.get(orders, id), "an order");
+  }
+
+  /** the proposal as a client sends it now, with the inspector's earnings if it ends the order. */
+  withEarnings(id: Id<"ordr">, proposal: OrderProposal): OrderProposal {
+    const { inspectionEarned } = this.order(id);
+    return proposal.kind === "amend" || inspectionEarned === 0 ? proposal : { ...proposal, inspectionEarned };
   }
 
   terms(id: Id<"ordr">): Terms {

@@ -28,10 +28,16 @@ function settle(fixture: OrderFixture, order: Id<"ordr">, isRuled: boolean, rand
   const bps = () => random.pick([0, 10_000, random.below(10_001)]);
   const voidUnits = units.slice(0, random.below(units.length + 1));
   const ruling = { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
-  const proposal = { kind: "settle", ruling } as const;
+  const proposal = fixture.withEarnings(order, { kind: "settle", ruling });
   if (isRuled) {
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
-    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+    fixture.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest,
+      received: fixture.order(order).received,
+    });
   } else fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
   fixture.mustSend("Mia", { kind: "order.approve", order, proposal });
   return units.length - voidUnits.length;

@@ -30,7 +30,8 @@ function amendProposal(fixture: OrderFixture, order: Id<"ordr">, change: object)
 }
 
 /** The buyer proposes and the maker approves. Returns the first refusal code, or "ok". */
-function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: Proposal): string {
+function agree(fixture: OrderFixture, order: Id<"ordr">, change: Proposal): string {
+  const proposal = fixture.withEarnings(order, change);
   const proposed = fixture.code("Cy", { kind: "order.propose", order, proposal });
   return proposed === "ok" ? fixture.code("Mia", { kind: "order.approve", order, proposal }) : proposed;
 }
@@ -116,7 +117,13 @@ describe("proposals", () => {
     const ruling = { ...PAY_IN_FULL, buyerBps: 5_000 };
     const ruled = () => {
       const order = fixture.disputed();
-      fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+      fixture.mustSend("Arb", {
+        kind: "order.rule",
+        order,
+        ruling,
+        digest: digestOf("why"),
+        received: fixture.order(order).received,
+      });
       return order;
     };
     for (const name of ["Cy", "Mia"]) {

@@ -26,6 +26,10 @@ export class RandomOrder implements OrderCase {
   readonly ledger: Ledger;
   readonly order: Id<"ordr">;
   readonly dismissed = new Set<string>();
+  /** The units that the arbiter saw as received when it signed its ruling. */
+  seenByArbiter: readonly Id<"unit">[] = [];
+  /** The inspector's earnings when the pending proposal was made. */
+  earnedAtProposal = 0;
   private readonly random: Prng;
 
   constructor(random: Prng) {
@@ -166,7 +170,7 @@ export class RandomOrder implements OrderCase {
 
   private negotiate(): void {
     const { random, ledger } = this;
-    const { terms, status, advance } = this.record;
+    const { terms, status, advance, inspectionEarned } = this.record;
     const pending = ledger.view.get(orderProposals, this.order);
     if (pending !== undefined && random.below(2) === 0) {
       if (advance !== undefined) this.send("Max", { kind: "advance.consent", advance, proposal: pending });
@@ -178,15 +182,29 @@ export class RandomOrder implements OrderCase {
       quantity: Math.min(terms.quantity, random.between(1, 4)),
       dueAt: this.fixture.after(5n * DAY),
     };
+    const cancellation = { kind: "cancel", inspectionEarned };
+    const settlement = { kind: "settle", ruling: this.ruling(), inspectionEarned };
     const proposal = ["ACCEPTED", "MAKING"].includes(status)
-      ? random.pick([{ kind: "cancel" }, { kind: "amend", terms: amended }])
-      : { kind: "settle", ruling: this.ruling() };
+      ? random.pick([cancellation, { kind: "amend", terms: amended }])
+      : random.pick(status === "READY" ? [cancellation, settlement] : [settlement]);
     this.send(random.pick(SIDES), { kind: "order.propose", proposal });
+    this.earnedAtProposal = inspectionEarned;
+
+    // The inspector gets ahead of the approval.
+    if (status === "READY" && random.below(2) === 0) {
+      this.inspect();
+      for (const by of SIDES) this.send(by, { kind: "order.approve", proposal });
+    }
   }
 
   private rule(): void {
     const ruling = { ...this.ruling(), inspectionBps: this.bps() };
-    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest });
+    const { received } = this.record;
+    this.seenByArbiter = received;
+
+    // Units change hands before the signed ruling is executed.
+    for (let moves = this.random.below(3); moves > 0; moves--) this.handOver();
+    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest, received });
   }
 
   private dismiss(): void {

@@ -33,7 +33,13 @@ describe("worked example: a direct order of three units", () => {
     const order = fixture.disputed();
     const voidUnits = fixture.order(order).units.slice(0, 1);
     const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 0, bondBps: 0 };
-    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: fixture.terms(order).termsDigest });
+    fixture.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: fixture.terms(order).termsDigest,
+      received: fixture.order(order).received,
+    });
     fixture.ledger.wait(3n * DAY);
     expect(fixture.order(order).status).toBe("SETTLED");
     // Cy: 30,000 − 16,197 + 4,999 + 2,996; Mia: 2,000 + 5,994 − 600.

@@ -93,7 +93,7 @@ describe("shipping", () => {
   /** Settles the order by agreement and returns the late penalty. */
   function penaltyOf(fixture: OrderFixture, order: Id<"ordr">, voidUnits: readonly Id<"unit">[]): unknown {
     const ruling = { voidUnits, buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
-    const proposal = { kind: "settle", ruling } as const;
+    const proposal = fixture.withEarnings(order, { kind: "settle", ruling });
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
     const { events } = fixture.mustSend("Cy", { kind: "order.approve", order, proposal });
     fixture.expectInvariants();
@@ -200,7 +200,13 @@ describe("undisputed orders", () => {
     const ruling = { voidUnits: [must(unit, "a unit")], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
     const digest = fixture.agreement().termsDigest;
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
-    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+    fixture.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest,
+      received: fixture.order(order).received,
+    });
     const take = (it: Id<"unit"> | undefined) =>
       fixture.code("Cy", { kind: "stub.take", order, unit: must(it, "a unit") });
     expect([take(unit), take(others[0])]).toEqual(["WRONG_STATUS", "ok"]);

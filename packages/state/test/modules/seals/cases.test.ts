@@ -163,7 +163,13 @@ describe("orders with suspect seals", () => {
     fixture.ledger.wait(until - fixture.ledger.now + 1n);
     fixture.mustSend("Mia", { kind: "order.dispute", order, digest: digestOf("the seal was reported") });
     const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0, waivedBps: 10_000 };
-    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    fixture.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: digestOf("why"),
+      received: it.order(order).received,
+    });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
     expect(events.find((it) => it.kind === "order.settled")).toMatchObject({

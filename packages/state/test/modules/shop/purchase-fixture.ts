@@ -113,7 +113,7 @@ export class PurchaseFixture extends OrderFixture {
   rule(order: Id<"ordr">, change: Partial<Ruling>): void {
     const [ruling, digest] = [{ ...NO_RULING, ...change }, digestOf("why")];
     this.mustSend("Cy", { kind: "order.dispute", order, digest });
-    this.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+    this.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: this.order(order).received });
     this.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
   }
 

@@ -265,7 +265,7 @@ function drawRuling(world: World, { units }: Order): Ruling {
 
 const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-function proposals({ terms, units, ruling }: Order): readonly OrderProposal[] {
+function proposals({ terms, units, ruling, inspectionEarned }: Order): readonly OrderProposal[] {
   const { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest } = terms;
   const unchanged = { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest };
   const changes = [
@@ -275,15 +275,12 @@ function proposals({ terms, units, ruling }: Order): readonly OrderProposal[] {
     { unitPrice: Amount.of(Math.max(price - 2, 0)) },
     { dueAt: Nanos.of(dueAt + DAY), inspectionFee: Amount.of(inspectionFee + 1) },
   ];
-  const settlements = [
-    AS_AGREED,
-    { ...AS_AGREED, voidUnits: units.slice(0, 1), buyerBps: 2_500 },
-    ...(ruling === undefined ? [] : [ruling.ruling]),
-  ];
+  const settlements = [AS_AGREED, { ...AS_AGREED, voidUnits: units.slice(0, 1), buyerBps: 2_500 }];
   return [
-    { kind: "cancel" },
+    { kind: "cancel", inspectionEarned },
     ...changes.map((it) => ({ kind: "amend", terms: { ...unchanged, ...it } }) as const),
-    ...settlements.map((it) => ({ kind: "settle", ruling: it }) as const),
+    ...settlements.map((it) => ({ kind: "settle", ruling: it, inspectionEarned }) as const),
+    ...(ruling === undefined ? [] : [{ kind: "settle", ruling: ruling.ruling } as const]),
   ];
 }
 
@@ -411,7 +408,15 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
       ["DISPUTED"],
       (_, order) => currentArbiter(order),
       (order, record, world) => {
-        return { kind: "order.rule", order, ruling: drawRuling(world, record), digest: world.digest() };
+        // Units can change hands after the arbiter has seen the order.
+        const received = world.chance(0.5) ? record.received : record.units.filter(() => world.chance(0.5));
+        return {
+          kind: "order.rule",
+          order,
+          ruling: drawRuling(world, record),
+          digest: world.digest(),
+          received,
+        };
       },
     ),
   ],

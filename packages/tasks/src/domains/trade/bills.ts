@@ -95,11 +95,6 @@ export async function findAssemblies(
   return found;
 }
 
-/** Whether the maker can open sub-orders. */
-export function isInProduction({ status }: Order): boolean {
-  return status === "ACCEPTED" || status === "MAKING" || status === "READY";
-}
-
 export interface AssemblyState extends Found<"unit", UnitDetails> {
   readonly parts: readonly PublicUnit[];
   readonly isComplete: boolean;

@@ -9,6 +9,8 @@ import {
   acknowledgementOfUnit,
   BPS,
   escrowTotal,
+  isInProduction,
+  isProposalOutdated,
   type Op,
   ORDER_UNITS_MAX,
   type Order,
@@ -38,7 +40,11 @@ import { termsDigest } from "../../runtime/terms.ts";
 import { isSuspended } from "../../shared/files/documents.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../../shared/files/order-documents.ts";
 import { storeFile } from "../../shared/files/store-file.ts";
-import { describeProposal, describeSettlement } from "../../shared/trade/outcome-text.ts";
+import {
+  describeProposal,
+  describeReceivedUnits,
+  describeSettlement,
+} from "../../shared/trade/outcome-text.ts";
 import { OTHER_OPTIONS } from "./deal-fields.ts";
 import {
   canAct,
@@ -339,12 +345,13 @@ export const ruleOnOrder = task({
         title: `Rule on the order for ${await describeGoods(client, order.terms)}`,
         lines,
         notes: [
+          ...(await describeReceivedUnits(client, order, ruling)),
           ...notes,
           `A ruling cannot be changed. It takes effect in ${delay} without further steps. Either side can apply it sooner.`,
         ],
       });
 
-      return op("order.rule", { order: id, ruling, digest });
+      return op("order.rule", { order: id, ruling, digest, received: order.received });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Recorded the ruling."),
   output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
@@ -429,11 +436,9 @@ export const proposeOrderChange = task({
       const order = await requireOrderFor(client, change.order, kindOfChange(change));
       const proposal = await withUnitState(client, order, proposalOf(client, order, change));
       const summary = await proposalSummary(client, "Propose", order, proposal);
-      const isBound =
-        proposal.kind === "settle" && (proposal.acknowledged ?? proposal.partChanges) !== undefined;
       await client.confirm({
         ...summary,
-        ...(isBound && { terms: termsDigest(change.order, proposal) }),
+        ...(statesChangeableFacts(order, proposal) && { terms: termsDigest(change.order, proposal) }),
       });
       return op("order.propose", { order: change.order, proposal });
     }),
@@ -442,6 +447,13 @@ export const proposeOrderChange = task({
     next: [{ ...suggest("order.approve", idToText("ordr", input.order)), by: "the other side" }],
   }),
 });
+
+/** Whether the proposal states something that another party may have changed since a dry run. */
+function statesChangeableFacts(order: Order, proposal: OrderProposal): boolean {
+  if (proposal.kind === "amend") return false;
+  if (isInProduction(order) && proposal.inspectionEarned !== undefined) return true;
+  return proposal.kind === "settle" && (proposal.acknowledged ?? proposal.partChanges) !== undefined;
+}
 
 /** A-6, A-8: a settlement states the units' warnings and part changes, so that neither side agrees to later ones. */
 async function withUnitState(
@@ -467,12 +479,16 @@ async function withUnitState(
 }
 
 /** An absent term of an amendment keeps its value. */
-function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
+function proposalOf(client: TaskClient, order: Order, change: OrderChange): OrderProposal {
+  const { terms, ruling, inspectionEarned } = order;
   const kind = kindOfChange(change);
-  if (kind === "cancel") return { kind };
+  const earnings = inspectionEarned > 0 && { inspectionEarned };
+  if (kind === "cancel") return { kind, ...earnings };
   if (kind === "settle") {
-    return { kind, ruling: rulingOf(change, { feeOnBuyerBps: ruling?.ruling.feeOnBuyerBps ?? BPS / 2 }) };
+    const feeOnBuyerBps = ruling?.ruling.feeOnBuyerBps ?? BPS / 2;
+    return { kind, ruling: rulingOf(change, { feeOnBuyerBps }), ...earnings };
   }
+
   const {
     quantity = terms.quantity,
     unitPrice = terms.unitPrice,
@@ -549,6 +565,15 @@ export const approveOrderChange = task({
           "nothing waits for your approval",
           "Only the other party can approve your own proposal.",
           "WRONG_STATUS",
+          { fix: suggestShowOrder(id) },
+        );
+      }
+
+      if (isProposalOutdated(order, proposal)) {
+        throw new InputError(
+          `the inspector has earned ${await client.money(order.inspectionEarned, order.terms.currency)}, which is more than the proposal states`,
+          "Make a new proposal, or ask the other side for one.",
+          "TERMS_CHANGED",
           { fix: suggestShowOrder(id) },
         );
       }

@@ -6,6 +6,7 @@ import {
   type Advance,
   type CancellationReason,
   fileDigests,
+  isProposalOutdated,
   type NextSteps,
   nextSteps,
   type Order,
@@ -224,6 +225,9 @@ async function pendingProposal(
     title: `Proposal by ${await participantName(client, order.proposal.by)} to ${change.kind} the order`,
     lines,
     notes: [...notes, ...(await consentNotes(client, order, change))],
+    ...(isProposalOutdated(order, change) && {
+      warnings: ["The inspector has earned more than this proposal states. Either side must propose again."],
+    }),
   };
 }
 

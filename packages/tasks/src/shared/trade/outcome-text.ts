@@ -8,6 +8,7 @@ import {
   orderTotal,
   publicUnits,
   type Ruling,
+  scrappedUnits,
   settlementOf,
 } from "@touchmark/state";
 import { warningLines } from "../../records/warnings.ts";
@@ -16,6 +17,35 @@ import { withProvenState } from "../../runtime/proven-state.ts";
 import { moneyLine, type Summary } from "../../runtime/summary.ts";
 import { describeDueDate, paidOutLines, plannedLines } from "./payment-text.ts";
 import { cancellationPayouts, settlementPayouts } from "./payouts.ts";
+
+async function serialsOf(client: TaskClient, ids: Order["units"]): Promise<string> {
+  const serials = await Promise.all(ids.map(async (it) => (await client.get(publicUnits, it))?.serial));
+  return serials.join(", ");
+}
+
+/** A-7: the state of the units on which an arbiter's ruling relies. */
+export async function describeReceivedUnits(
+  client: TaskClient,
+  order: Order,
+  ruling: Ruling,
+): Promise<readonly string[]> {
+  const { units, received } = order;
+  const notes = [
+    `Units that the buyer has received and not returned: ${received.length} of ${units.length}.`,
+  ];
+  if (received.length > 0) {
+    notes.push("If the maker takes one back before the ruling is recorded, the buyer does not pay for it.");
+  }
+
+  const { payable } = settlementOf(order, ruling, client.now());
+  const absent = payable.filter((it) => !received.some((other) => equalBytes(it, other)));
+  if (absent.length > 0) {
+    notes.push(
+      `The buyer pays for units that it has not accepted, or has returned: ${await serialsOf(client, absent)}.`,
+    );
+  }
+  return notes;
+}
 
 /** Who receives what if the order settles now with this outcome. */
 export async function describeSettlement(
@@ -29,11 +59,11 @@ export async function describeSettlement(
 
   const notes: string[] = [];
   if (ruling.voidUnits.length > 0) {
-    const serials = await Promise.all(
-      ruling.voidUnits.map(async (it) => (await client.get(publicUnits, it))?.serial),
-    );
-    notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
-    notes.push("Those that the buyer has received are scrapped. This cannot be undone.");
+    notes.push(`The buyer does not pay for: ${await serialsOf(client, ruling.voidUnits)}.`);
+  }
+  const scrapped = scrappedUnits(order, ruling);
+  if (scrapped.length > 0) {
+    notes.push(`These units are scrapped, which cannot be undone: ${await serialsOf(client, scrapped)}.`);
   }
 
   const { penalty } = settlement.division;

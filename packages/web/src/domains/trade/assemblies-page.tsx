@@ -1,9 +1,9 @@
 /** A maker's assembly orders that are in production, with the state of their parts. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import { type Order, orders } from "@touchmark/state";
+import { isInProduction, type Order, orders } from "@touchmark/state";
 import { type Found, findMine, type TaskClient } from "@touchmark/tasks/internal";
-import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/internal/trade";
+import { describeGoods, readOrderParts } from "@touchmark/tasks/internal/trade";
 import { Boxes } from "lucide-preact";
 import { Read } from "../../account/reads.tsx";
 import { listPage } from "../../lists/record-list.tsx";

@@ -1,8 +1,8 @@
 /** Who gets what and when, during a notice, a dispute or a ruling. The workspace and the shop both show it. */
 
 import { formatShare } from "@touchmark/client/files";
-import { type Id, idToText } from "@touchmark/core";
-import type { NextSteps, OrderAction } from "@touchmark/state";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type NextSteps, type Order, type OrderAction, scrappedUnits } from "@touchmark/state";
 import { goodsOfOrder } from "@touchmark/tasks/internal";
 import { type OrderPayout, payoutTotal } from "@touchmark/tasks/internal/trade";
 import { Fragment } from "preact";
@@ -168,8 +168,10 @@ function notesOf({ view, isShop, expected: { settlement, payouts } }: OutcomePro
   const { division, arbiterFee, ruling, total, forfeited } = settlement;
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
 
-  const unpaid = new Set(ruling.voidUnits.map((it) => idToText("unit", it)));
-  const serials = units.filter((it) => unpaid.has(idToText("unit", it.id))).map((it) => it.serial);
+  const serialsOf = (ids: Order["units"]) =>
+    units.filter((unit) => ids.some((it) => equalBytes(it, unit.id))).map((it) => it.serial);
+  const serials = serialsOf(ruling.voidUnits);
+  const scrapped = serialsOf(scrappedUnits(order, ruling));
   const early = payouts.find((it) => it.purpose === "early refund");
 
   return [
@@ -187,8 +189,11 @@ function notesOf({ view, isShop, expected: { settlement, payouts } }: OutcomePro
     serials.length > 0 && (
       <>
         Not paid for: <bdi>{serials.join(", ")}</bdi>.
-        {order.received.some((it) => unpaid.has(idToText("unit", it))) &&
-          " Those that the buyer has received are recorded as scrapped."}
+      </>
+    ),
+    scrapped.length > 0 && (
+      <>
+        Recorded as scrapped: <bdi>{scrapped.join(", ")}</bdi>.
       </>
     ),
     division.penalty > 0 && <>The maker's payment is lower by a late penalty of {money(division.penalty)}.</>,

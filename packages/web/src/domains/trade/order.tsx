@@ -1,8 +1,8 @@
 import type { InboxAction } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
-import { orders } from "@touchmark/state";
+import { isInProduction, orders } from "@touchmark/state";
 import { type AnyTask, tasksIn } from "@touchmark/tasks/internal";
-import { isInProduction, payoutTotal, showOrder } from "@touchmark/tasks/internal/trade";
+import { payoutTotal, showOrder } from "@touchmark/tasks/internal/trade";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
 import type { Describe } from "../../declarations/record-view.ts";

@@ -1,6 +1,6 @@
 /** A-7: a party asks an arbiter to replace an order's pending outcome. */
 
-import { bytesToKey, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
+import { bytesToKey, digestSchema, equalBytes, type Id, must, trailing } from "@touchmark/core";
 import {
   addDependent,
   type Context,
@@ -20,7 +20,7 @@ import {
   orderFacts,
   orderId,
   orders,
-  type Ruling,
+  orderUnits,
   ruling as rulingSchema,
 } from "../../../records/orders.ts";
 import { type Dispute, drawBackup, requireArbiter } from "../../../shared/arbitration/disputes.ts";
@@ -30,6 +30,7 @@ import { revealPart } from "../../files/unlisted-parts.ts";
 import { factsOf } from "./facts.ts";
 import { changeOrder, disputed, reassigned, ruled, statusChanged } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
+import { adaptRuling } from "./outcome.ts";
 import { isPartOrder } from "./part-licences.ts";
 
 export const dispute = operation({
@@ -112,33 +113,38 @@ function removeBackup(ctx: Context, id: Id<"ordr">, { terms }: Order, backup: Id
   ctx.put(orderDocuments, id, documents);
 }
 
-export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
+export function checkListedUnits(order: Order, listed: Order["units"]): void {
   const remaining = new Set(order.units.map(bytesToKey));
-  for (const unit of voidUnits) check(remaining.delete(bytesToKey(unit)), "INVALID_VOID_UNITS", { unit });
+  for (const unit of listed) check(remaining.delete(bytesToKey(unit)), "INVALID_VOID_UNITS", { unit });
 }
 
 export const rule = operation({
   name: "order.rule",
   number: 618,
-  fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
+  fields: { order: orderId, ruling: rulingSchema, digest: digestSchema, received: trailing(orderUnits) },
   who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Rule on a disputed order. List the units that the buyer need not pay for, and waive any part of the late penalty. Divide the maker's and the inspector's earnings, the bond and the arbiter's fee. The ruling cannot be replaced, and takes effect after the `settlementDelay` parameter.",
-  codes: ["INVALID_VOID_UNITS"],
+    "Rule on a disputed order. List the units that the buyer need not pay for, and waive any part of the late penalty. Divide the maker's and the inspector's earnings, the bond and the arbiter's fee. `received` is required, and lists the units that you saw as received. One that the maker has since taken back is void, and a void unit that the buyer has since accepted is not scrapped. The ruling cannot be replaced, and takes effect after the `settlementDelay` parameter.",
+  codes: ["INVALID_VOID_UNITS", "TERMS_INCOMPLETE"],
   events: [statusChanged, ruled],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  run(ctx, { order: id, ruling, digest }) {
+  run(ctx, { order: id, ruling, digest, received }) {
     const order = requireStep(ctx, id, "rule");
     const by = currentArbiter(order);
     requireArbiter(ctx, by);
-    checkVoidUnits(order, ruling);
+    check(received !== undefined, "TERMS_INCOMPLETE", { missing: "the list of received units" });
+    checkListedUnits(order, received);
+    checkListedUnits(order, ruling.voidUnits);
+
+    const adapted = adaptRuling(order, ruling, received);
     // The delay gives buyer and maker time to agree on something else.
     const until = fromNow(ctx, "settlementDelay");
-    changeOrder(ctx, id, { ruling: { by, at: ctx.now, ruling }, until, status: "RULED" });
+    changeOrder(ctx, id, { ruling: { by, at: ctx.now, ...adapted }, until, status: "RULED" });
     addDocument(ctx, id, "ruling", digest);
-    const { voidUnits, buyerBps } = ruling;
+
+    const { voidUnits, buyerBps } = adapted.ruling;
     ctx.emit(ruled, { order: id, by, voided: voidUnits.length, buyerBps, digest });
   },
 });

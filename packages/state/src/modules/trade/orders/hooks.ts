@@ -20,7 +20,7 @@ import { countReturn } from "./concessions.ts";
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
-import { pendingOutcome, settlementOf } from "./outcome.ts";
+import { outcomeWithoutRuling, pendingOutcome, settlementOf } from "./outcome.ts";
 import { raisePartQuota } from "./part-licences.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
@@ -137,11 +137,30 @@ function dropDelivery(ctx: Context, id: Id<"ordr">, unit: Id<"unit">): void {
   changeOrder(ctx, id, { tendered, received: withoutId(order.received, unit) });
 }
 
-/** FI-13: a return at the end of a notice would leave the financier no time to dispute it. */
+/** What the maker earns if nobody acts any more. */
+function expectedEarnings(ctx: Context, order: Order): Amount {
+  const outcome = order.status === "DISPUTED" ? outcomeWithoutRuling(order) : pendingOutcome(order);
+  return settlementOf(order, outcome, ctx.now).division.earned;
+}
+
+/**
+ * FI-13: a return at the end of a notice would leave the financier no time to dispute it, and one during a dispute
+ * can void a unit that the arbiter means the buyer to pay for.
+ */
 function requireAdvanceCovered(ctx: Context, before: Order, after: Order): void {
-  const earned = (order: Order) => settlementOf(order, pendingOutcome(order), ctx.now).division.earned;
-  const left = earned(after);
-  check(left >= earned(before) || !needsConsent(ctx, after, left), "CONSENT_MISSING");
+  const { status } = before;
+  if (status !== "DELIVERED" && status !== "OVERDUE" && status !== "DISPUTED") return;
+
+  const left = expectedEarnings(ctx, after);
+  check(left >= expectedEarnings(ctx, before) || !needsConsent(ctx, after, left), "CONSENT_MISSING");
+}
+
+/** FI-13: whether the financier has consented to a settlement that voids the unit, and pays no more than is left. */
+function isConsentedReturn(ctx: Context, id: Id<"ordr">, after: Order, unit: Id<"unit">): boolean {
+  const proposal = after.proposal?.hasConsent === true ? ctx.get(orderProposals, id) : undefined;
+  if (proposal?.kind !== "settle" || !includesId(proposal.ruling.voidUnits, unit)) return false;
+
+  return settlementOf(after, proposal.ruling, ctx.now).division.earned <= expectedEarnings(ctx, after);
 }
 
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
@@ -161,7 +180,9 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
 
     const after = ctx.require(orders, id);
     countReturn(ctx, id, before, after);
-    if (status === "DELIVERED" || status === "OVERDUE") requireAdvanceCovered(ctx, before, after);
+    // The proposal stays, because its consent must also cover the other units that it voids.
+    if (isConsentedReturn(ctx, id, after, unit)) return;
+    requireAdvanceCovered(ctx, before, after);
   }
   dropProposalToEnd(ctx, id);
   if (!isNewReceipt) return;

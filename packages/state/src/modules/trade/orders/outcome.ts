@@ -15,6 +15,10 @@ function without(all: Units, excluded: Units): Units {
   return all.filter((it) => !keys.has(bytesToKey(it)));
 }
 
+function common(all: Units, others: Units): Units {
+  return without(all, without(all, others));
+}
+
 /** A-6: the outcome that takes effect at the end of a notice, unless a party disputes it. */
 export function pendingOutcome({ units, received, tendered, shippedAt }: Order): Ruling {
   const voidUnits = without(units, [...received, ...tendered.map((it) => it.unit)]);
@@ -24,6 +28,28 @@ export function pendingOutcome({ units, received, tendered, shippedAt }: Order):
 /** A-7: the outcome of a dispute on which no arbiter rules. It blames neither side. */
 export function outcomeWithoutRuling({ units, received }: Order): Ruling {
   return { ...PAY_IN_FULL, voidUnits: without(units, received), waivedBps: BPS };
+}
+
+/**
+ * A-7: adapts a ruling to the units that have changed hands since the arbiter saw `seen` as received. Refusing the
+ * ruling instead would let a party block it until the term ends.
+ */
+export function adaptRuling(
+  { received }: Order,
+  signed: Ruling,
+  seen: Units,
+): { readonly ruling: Ruling; readonly spared?: Units } {
+  const takenBack = without(seen, received);
+  const ruling = { ...signed, voidUnits: [...signed.voidUnits, ...without(takenBack, signed.voidUnits)] };
+
+  const acceptedSince = without(received, seen);
+  const spared = common(signed.voidUnits, acceptedSince);
+  return spared.length === 0 ? { ruling } : { ruling, spared };
+}
+
+/** A-9: the void units that a settlement scraps. The other void units stay the maker's. */
+export function scrappedUnits({ received, ruling: issued }: Order, { voidUnits }: Ruling): Units {
+  return without(common(voidUnits, received), issued?.spared ?? []);
 }
 
 function tenderTimes({ tendered }: Order, ids: readonly Id<"unit">[], otherwise: Nanos): readonly Nanos[] {
