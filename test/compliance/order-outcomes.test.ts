@@ -34,7 +34,7 @@ function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: object): Id<"
     ["Mia", "order.propose"],
     ["Cy", "order.approve"],
   ] as const) {
-    const op = { kind, order, proposal };
+    const op = { kind, order, proposal: fixture.withEarnings(order, proposal) };
     fixture.mustSend(name, op);
   }
   return order;

@@ -84,7 +84,7 @@ test.each([
 test("a late order that settles before shipping refunds the penalty", () => {
   const fixture = new OrderFixture();
   const order = fixture.ready();
-  const proposal = { kind: "settle", ruling: PAY_IN_FULL } as const;
+  const proposal = fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL });
   fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
   const [record, late] = [fixture.order(order), fixture.after(12n * DAY)];
   const {

@@ -125,7 +125,7 @@ describe("payments to third parties", () => {
 
     test("is paid if buyer and maker cancel the order", () => {
       const { deal, agree } = inspected();
-      expect(agree({ kind: "cancel" })).toBe("ok");
+      expect(agree({ kind: "cancel", inspectionEarned: 800 })).toBe("ok");
       expect(deal.gains("Ivo", "Cy", "Mia")).toEqual([800, -800, 0]);
     });
   });

@@ -60,13 +60,14 @@ test("I-21 the waiver of a receivable counts the debt and its highest interest, 
 });
 
 describe("an escrow order", () => {
-  const GIFT = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 10_000 } };
+  const GIFT = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 10_000 } } as const;
 
   test.each(["ready", "delivered", "disputed"] as const)(
     "I-21 a small limit neither offers nor accepts the loss of a %s order's earnings",
     (status) => {
       const it = new OrderFixture();
-      const gift = { order: it[status](), proposal: GIFT };
+      const order = it[status]();
+      const gift = { order, proposal: it.withEarnings(order, GIFT) };
       const approve = approverOf(it.ledger, "production");
 
       expect(approve(100, { kind: "order.propose", ...gift })).toBe(REFUSED);
@@ -80,7 +81,10 @@ describe("an escrow order", () => {
   test("I-21 voiding delivered units counts their earnings", () => {
     const it = new OrderFixture();
     const order = it.delivered();
-    const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits: it.order(order).units } };
+    const proposal = it.withEarnings(order, {
+      kind: "settle",
+      ruling: { ...PAY_IN_FULL, voidUnits: it.order(order).units },
+    });
 
     expect(approverOf(it.ledger, "production")(100, { kind: "order.propose", order, proposal })).toBe(
       REFUSED,
@@ -89,7 +93,8 @@ describe("an escrow order", () => {
 
   test("I-21 the maker gives up nothing by agreeing to its full price", () => {
     const it = new OrderFixture();
-    const inFull = { order: it.delivered(), proposal: { kind: "settle", ruling: PAY_IN_FULL } };
+    const order = it.delivered();
+    const inFull = { order, proposal: it.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL }) };
 
     expect(approverOf(it.ledger, "production")(1, { kind: "order.propose", ...inFull })).toBe("ok");
   });
@@ -271,7 +276,8 @@ describe("an agreement about an order", () => {
     const order = it.ready();
     expect(it.order(order).inspectionEarned).toBeGreaterThan(1);
 
-    expectCost(it, "Cy", { kind: "order.propose", order, proposal: CANCEL }, 0);
+    const proposal = it.withEarnings(order, { kind: "cancel" });
+    expectCost(it, "Cy", { kind: "order.propose", order, proposal }, 0);
   });
 
   test("A-8 a free proposal to cancel lapses when the buyer takes a unit", () => {

@@ -139,7 +139,11 @@ function deliveredOrder() {
   return { ...delivered, order: delivered.id("three") };
 }
 
-const FULL_REFUND = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 10_000, bondBps: 10_000 } };
+const FULL_REFUND = {
+  kind: "settle",
+  ruling: { ...PAY_IN_FULL, buyerBps: 10_000, bondBps: 10_000 },
+  inspectionEarned: 1_200,
+};
 
 const ORDERS: Scenes = {
   "the maker proposes to refund everything": () => {

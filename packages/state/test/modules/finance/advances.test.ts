@@ -24,8 +24,8 @@ function cheaper(it: FinanceFixture, order: Id<"ordr">): OrderProposal {
 }
 
 /** Mia proposes, and the friendly buyer tries to approve. */
-function agree(it: FinanceFixture, order: Id<"ordr">, change: OrderProposal): string {
-  const proposal = it.withEarnings(order, change);
+function agree(it: FinanceFixture, order: Id<"ordr">, draft: OrderProposal): string {
+  const proposal = it.withEarnings(order, draft);
   it.mustSend("Mia", { kind: "order.propose", order, proposal });
   return it.code("Cy", { kind: "order.approve", order, proposal });
 }

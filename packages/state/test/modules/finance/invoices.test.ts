@@ -75,7 +75,7 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     const order = it.ready({ paymentTerms: NET_60 });
     it.ledger.wait(12n * DAY);
-    const proposal = { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } } as const;
+    const proposal = it.withEarnings(order, { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } });
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal });
     // Three started days cost 3% of 14,997, and the buyer keeps 10% of the remaining 13,035.

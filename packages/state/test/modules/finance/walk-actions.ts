@@ -129,9 +129,10 @@ function cancelFinanced(world: World): WalkAction | undefined {
   if (found === undefined || record === undefined) return undefined;
   const [{ order }, { buyer, maker }] = [found[1], record.terms];
   const proposal = world.find(orderProposals, order);
-  if (proposal === undefined)
-    const inspectionEarned = world.find(orders, order)?.inspectionEarned;
+  if (proposal === undefined) {
+    const { inspectionEarned } = record;
     return world.by(maker, { kind: "order.propose", order, proposal: { kind: "cancel", inspectionEarned } });
+  }
   if (record.proposal?.hasConsent !== true && world.chance(0.8)) return consent(world);
   const other = isSame(record.proposal?.by, buyer) ? maker : buyer;
   return world.by(other, { kind: "order.approve", order, proposal });

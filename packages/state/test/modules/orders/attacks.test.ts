@@ -75,9 +75,10 @@ describe("attacks on orders", () => {
   test("A-8 a proposal cannot be approved after the status has changed", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped();
-    fixture.mustSend("Mia", { kind: "order.propose", order, proposal: SETTLE });
+    const proposal = fixture.withEarnings(order, SETTLE);
+    fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
-    expect(fixture.code("Cy", { kind: "order.approve", order, proposal: SETTLE })).toBe("TERMS_CHANGED");
+    expect(fixture.code("Cy", { kind: "order.approve", order, proposal })).toBe("TERMS_CHANGED");
   });
 
   test("A-8 a shipped order cannot be cancelled to avoid royalties", () => {
@@ -90,10 +91,9 @@ describe("attacks on orders", () => {
   test("A-8 a pending cancellation cannot be approved after shipping", () => {
     const fixture = new OrderFixture();
     const order = fixture.ready();
-    fixture.mustSend("Cy", { kind: "order.propose", order, proposal: { kind: "cancel" } });
+    const proposal = fixture.withEarnings(order, { kind: "cancel" });
+    fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
     fixture.mustSend("Mia", { kind: "order.ship", order });
-    expect(fixture.code("Mia", { kind: "order.approve", order, proposal: { kind: "cancel" } })).toBe(
-      "WRONG_STATUS",
-    );
+    expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("WRONG_STATUS");
   });
 });

@@ -28,7 +28,8 @@ function settle(fixture: OrderFixture, order: Id<"ordr">, isRuled: boolean, rand
   const bps = () => random.pick([0, 10_000, random.below(10_001)]);
   const voidUnits = units.slice(0, random.below(units.length + 1));
   const ruling = { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
-  const proposal = fixture.withEarnings(order, { kind: "settle", ruling });
+  const outcome = { kind: "settle", ruling } as const;
+  const proposal = isRuled ? outcome : fixture.withEarnings(order, outcome);
   if (isRuled) {
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     fixture.mustSend("Arb", {

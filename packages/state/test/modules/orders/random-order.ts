@@ -82,6 +82,10 @@ export class RandomOrder implements OrderCase {
     const [wait, negotiate, borrow] = [() => this.wait(), () => this.negotiate(), () => this.borrow()];
     const [inspect, handOver] = [() => this.inspect(), () => this.handOver()];
     const dispute = () => this.send(this.random.pick([...SIDES, "Max"]), { kind: "order.dispute", digest });
+    const disputeAndRule = () => {
+      dispute();
+      this.rule();
+    };
     const deliver = send("Moe", "order.deliver");
     const transport = [...often(handOver, 6), deliver, wait, negotiate];
     const produce = often(() => this.produce(), 6);
@@ -96,9 +100,18 @@ export class RandomOrder implements OrderCase {
       case "MAKING":
         return [...produce, inspect, borrow, borrow, wait, negotiate];
       case "READY":
-        return [...often(send("Mia", "order.ship"), 4), inspect, inspect, borrow, wait, wait, negotiate];
+        return [
+          ...often(send("Mia", "order.ship"), 4),
+          inspect,
+          inspect,
+          borrow,
+          wait,
+          wait,
+          negotiate,
+          () => this.raceApproval(),
+        ];
       case "SHIPPED":
-        return [...transport, deliver, borrow, dispute];
+        return [...transport, deliver, borrow, dispute, ...often(disputeAndRule, 2)];
       case "DISPUTED":
         return [...transport, ...often(() => this.rule(), 3), ...often(() => this.dismiss(), 2)];
       case "RULED":
@@ -182,22 +195,33 @@ export class RandomOrder implements OrderCase {
       quantity: Math.min(terms.quantity, random.between(1, 4)),
       dueAt: this.fixture.after(5n * DAY),
     };
-    const cancellation = { kind: "cancel", inspectionEarned };
-    const settlement = { kind: "settle", ruling: this.ruling(), inspectionEarned };
     const proposal = ["ACCEPTED", "MAKING"].includes(status)
-      ? random.pick([cancellation, { kind: "amend", terms: amended }])
-      : random.pick(status === "READY" ? [cancellation, settlement] : [settlement]);
+      ? random.pick([
+          { kind: "cancel", inspectionEarned },
+          { kind: "amend", terms: amended },
+        ])
+      : { kind: "settle", ruling: this.ruling(), inspectionEarned };
     this.send(random.pick(SIDES), { kind: "order.propose", proposal });
     this.earnedAtProposal = inspectionEarned;
+  }
 
-    // The inspector gets ahead of the approval.
-    if (status === "READY" && random.below(2) === 0) {
-      this.inspect();
-      for (const by of SIDES) this.send(by, { kind: "order.approve", proposal });
-    }
+  /** The inspector works before a proposal to cancel, or between it and its approval. */
+  private raceApproval(): void {
+    const isInspectedFirst = this.random.below(2) === 0;
+    if (isInspectedFirst) this.inspect();
+
+    const { inspectionEarned } = this.record;
+    const proposal = { kind: "cancel", inspectionEarned };
+    this.send("Cy", { kind: "order.propose", proposal });
+    this.earnedAtProposal = inspectionEarned;
+
+    if (!isInspectedFirst) this.inspect();
+    this.send("Mia", { kind: "order.approve", proposal });
   }
 
   private rule(): void {
+    if (this.record.status !== "DISPUTED") return;
+
     const ruling = { ...this.ruling(), inspectionBps: this.bps() };
     const { received } = this.record;
     this.seenByArbiter = received;

@@ -168,7 +168,7 @@ describe("orders with suspect seals", () => {
       order,
       ruling,
       digest: digestOf("why"),
-      received: it.order(order).received,
+      received: fixture.order(order).received,
     });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
