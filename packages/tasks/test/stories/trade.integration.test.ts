@@ -265,6 +265,43 @@ taskStories("trade", {
     expect(err).toContain('"terms":"');
   },
 
+  async "an inspection after a proposal to cancel needs a new proposal"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "ivo");
+    await story.run('order create "Wheel hub" --maker mia --price 100 --inspector ivo --inspection-fee 4 --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('order propose "Wheel hub" --cancel --as cy');
+    await story.run('unit inspect --order "Wheel hub" --as ivo');
+
+    expect(await story.failure('order approve "Wheel hub" --as mia')).toContain("has earned 4.00 EUR");
+    expect(await story.run('order show "Wheel hub" --as cy')).toContain("must propose again");
+
+    await story.run('order propose "Wheel hub" --cancel --as mia');
+    await story.run('order approve "Wheel hub" --as cy');
+    expect(await changes()).toEqual({ cy: -400, ivo: 400 });
+  },
+
+  async "a buyer does not pay for a unit that the maker takes back while the arbiter reviews its ruling"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy");
+    await story.run('order create "Wheel hub" --maker mia --price 100.00 --arbiter arbiter --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('order ship "Wheel hub" --as mia');
+    await story.run('order receive "Wheel hub" --custody-only --as cy');
+    await story.run('dispute create "Wheel hub" --reason Scratched --as cy');
+
+    const unit = await story.labelOf("WHEEL-HUB-1");
+    await story.run(`unit transfer ${unit} --to mia --custody --as cy`);
+    const takeBack = () => story.run(`unit accept ${unit} --as mia`);
+    const entries = { order: "Wheel hub", buyerBps: "0%", feeOnBuyerBps: "0%", text: "The finish is sound" };
+    await answerAfter(takeBack, await story.as("arbiter"), trade.ruleOnOrder, entries);
+
+    await story.run('order approve "Wheel hub" --as mia');
+    expect(await changes()).toEqual({ cy: 0 });
+  },
+
   async "a maker can leave only an order on its rate card"(story) {
     await createHub(story, "open");
     await story.run("trade card set --town Munich --country DE --as mia");

@@ -221,13 +221,13 @@ async function pendingProposal(
   const change = order.proposal && (await client.get(orderProposals, id));
   if (order.proposal === undefined || change === undefined) return undefined;
   const { lines, notes = [] } = await describeProposal(client, order, change);
+  const outdated = isProposalOutdated(order, change)
+    ? ["The inspector has earned more than this proposal states. Either side must propose again."]
+    : [];
   return {
     title: `Proposal by ${await participantName(client, order.proposal.by)} to ${change.kind} the order`,
     lines,
-    notes: [...notes, ...(await consentNotes(client, order, change))],
-    ...(isProposalOutdated(order, change) && {
-      warnings: ["The inspector has earned more than this proposal states. Either side must propose again."],
-    }),
+    notes: [...outdated, ...notes, ...(await consentNotes(client, order, change))],
   };
 }
 
