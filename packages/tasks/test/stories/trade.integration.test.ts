@@ -293,8 +293,9 @@ taskStories("trade", {
     await story.run('dispute create "Wheel hub" --reason Scratched --as cy');
 
     const unit = await story.labelOf("WHEEL-HUB-1");
-    await story.run(`unit transfer ${unit} --to mia --custody --as cy`);
-    const takeBack = () => story.run(`unit accept ${unit} --as mia`);
+    await story.run(`unit transfer ${unit} --to mia --only custody --as cy`);
+    // Storing the reasons needs further reviews, during which the attempt fails.
+    const takeBack = () => story.attempt(`unit accept ${unit} --as mia`);
     const entries = { order: "Wheel hub", buyerBps: "0%", feeOnBuyerBps: "0%", text: "The finish is sound" };
     await answerAfter(takeBack, await story.as("arbiter"), trade.ruleOnOrder, entries);
 
