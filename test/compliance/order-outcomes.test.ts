@@ -1,7 +1,13 @@
 /** The payouts that the client shows for an order that has ended must equal the changes in the ledger's balances. */
 
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
-import { escrowTotal, orderOutcomes, PAY_IN_FULL, type PaymentTerms } from "@touchmark/state";
+import {
+  escrowTotal,
+  type OrderProposal,
+  orderOutcomes,
+  PAY_IN_FULL,
+  type PaymentTerms,
+} from "@touchmark/state";
 import { actualPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
@@ -29,7 +35,7 @@ function afterDays(days: bigint, fixture: OrderFixture, order: Id<"ordr">): Id<"
   return order;
 }
 
-function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: object): Id<"ordr"> {
+function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: OrderProposal): Id<"ordr"> {
   for (const [name, kind] of [
     ["Mia", "order.propose"],
     ["Cy", "order.approve"],

@@ -268,7 +268,9 @@ taskStories("trade", {
   async "an inspection after a proposal to cancel needs a new proposal"(story) {
     await createHub(story);
     const changes = await story.watchBalances("cy", "ivo");
-    await story.run('order create "Wheel hub" --maker mia --price 100 --inspector ivo --inspection-fee 4 --as cy');
+    await story.run(
+      'order create "Wheel hub" --maker mia --price 100 --inspector ivo --inspection-fee 4 --as cy',
+    );
     await story.run('order accept "Wheel hub" --as mia');
     await make(story);
     await story.run('order propose "Wheel hub" --cancel --as cy');
@@ -282,7 +284,9 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -400, ivo: 400 });
   },
 
-  async "a buyer does not pay for a unit that the maker takes back while the arbiter reviews its ruling"(story) {
+  async "a buyer does not pay for a unit that the maker takes back while the arbiter reviews its ruling"(
+    story,
+  ) {
     await createHub(story);
     const changes = await story.watchBalances("cy");
     await story.run('order create "Wheel hub" --maker mia --price 100.00 --arbiter arbiter --as cy');
