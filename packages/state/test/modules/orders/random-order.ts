@@ -89,6 +89,8 @@ export class RandomOrder implements OrderCase {
     const deliver = send("Moe", "order.deliver");
     const transport = [...often(handOver, 6), deliver, wait, negotiate];
     const produce = often(() => this.produce(), 6);
+    const canEarn = this.record.terms.inspectionFee > this.record.inspectionEarned;
+    const races = often(() => this.raceApproval(), canEarn ? 5 : 0);
     switch (this.record.status) {
       case "PLACED":
         return [
@@ -108,7 +110,7 @@ export class RandomOrder implements OrderCase {
           wait,
           wait,
           negotiate,
-          () => this.raceApproval(),
+          ...races,
         ];
       case "SHIPPED":
         return [...transport, deliver, borrow, dispute, ...often(disputeAndRule, 2)];
