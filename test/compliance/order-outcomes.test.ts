@@ -1,7 +1,13 @@
 /** The payouts that the client shows for an order that has ended must equal the changes in the ledger's balances. */
 
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
-import { escrowTotal, orderOutcomes, PAY_IN_FULL, type PaymentTerms } from "@touchmark/state";
+import {
+  escrowTotal,
+  type OrderProposal,
+  orderOutcomes,
+  PAY_IN_FULL,
+  type PaymentTerms,
+} from "@touchmark/state";
 import { actualPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
@@ -14,7 +20,13 @@ function ruled(fixture: OrderFixture, paymentTerms?: PaymentTerms): Id<"ordr"> {
   const order = fixture.disputed({ paymentTerms });
   const voidUnits = fixture.order(order).units.slice(0, 1);
   const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 2_500, bondBps: 5_000, inspectionBps: 2_500 };
-  fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("reasons") });
+  fixture.mustSend("Arb", {
+    kind: "order.rule",
+    order,
+    ruling,
+    digest: digestOf("reasons"),
+    received: fixture.order(order).received,
+  });
   return order;
 }
 
@@ -23,12 +35,12 @@ function afterDays(days: bigint, fixture: OrderFixture, order: Id<"ordr">): Id<"
   return order;
 }
 
-function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: object): Id<"ordr"> {
+function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: OrderProposal): Id<"ordr"> {
   for (const [name, kind] of [
     ["Mia", "order.propose"],
     ["Cy", "order.approve"],
   ] as const) {
-    const op = { kind, order, proposal };
+    const op = { kind, order, proposal: fixture.withEarnings(order, proposal) };
     fixture.mustSend(name, op);
   }
   return order;

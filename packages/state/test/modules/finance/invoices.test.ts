@@ -75,7 +75,7 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     const order = it.ready({ paymentTerms: NET_60 });
     it.ledger.wait(12n * DAY);
-    const proposal = { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } } as const;
+    const proposal = it.withEarnings(order, { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } });
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal });
     // Three started days cost 3% of 14,997, and the buyer keeps 10% of the remaining 13,035.
@@ -89,7 +89,13 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     const order = it.disputed({ paymentTerms: NET_60 });
     const ruling = { ...NO_RULING, buyerBps: 10_000 };
-    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    it.mustSend("Arb", {
+      kind: "order.rule",
+      order,
+      ruling,
+      digest: digestOf("why"),
+      received: it.order(order).received,
+    });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
     expect(eventsOf(receipt)).not.toContain("invoice.issued");
     it.expectInvariants();

@@ -26,6 +26,10 @@ export class RandomOrder implements OrderCase {
   readonly ledger: Ledger;
   readonly order: Id<"ordr">;
   readonly dismissed = new Set<string>();
+  /** The units that the arbiter saw as received when it signed its ruling. */
+  seenByArbiter: readonly Id<"unit">[] = [];
+  /** The inspector's earnings when the pending proposal was made. */
+  earnedAtProposal = 0;
   private readonly random: Prng;
 
   constructor(random: Prng) {
@@ -78,9 +82,15 @@ export class RandomOrder implements OrderCase {
     const [wait, negotiate, borrow] = [() => this.wait(), () => this.negotiate(), () => this.borrow()];
     const [inspect, handOver] = [() => this.inspect(), () => this.handOver()];
     const dispute = () => this.send(this.random.pick([...SIDES, "Max"]), { kind: "order.dispute", digest });
+    const disputeAndRule = () => {
+      dispute();
+      this.rule();
+    };
     const deliver = send("Moe", "order.deliver");
     const transport = [...often(handOver, 6), deliver, wait, negotiate];
     const produce = often(() => this.produce(), 6);
+    const canEarn = this.record.terms.inspectionFee > this.record.inspectionEarned;
+    const races = often(() => this.raceApproval(), canEarn ? 5 : 0);
     switch (this.record.status) {
       case "PLACED":
         return [
@@ -92,9 +102,18 @@ export class RandomOrder implements OrderCase {
       case "MAKING":
         return [...produce, inspect, borrow, borrow, wait, negotiate];
       case "READY":
-        return [...often(send("Mia", "order.ship"), 4), inspect, inspect, borrow, wait, wait, negotiate];
+        return [
+          ...often(send("Mia", "order.ship"), 4),
+          inspect,
+          inspect,
+          borrow,
+          wait,
+          wait,
+          negotiate,
+          ...races,
+        ];
       case "SHIPPED":
-        return [...transport, deliver, borrow, dispute];
+        return [...transport, deliver, borrow, dispute, ...often(disputeAndRule, 2)];
       case "DISPUTED":
         return [...transport, ...often(() => this.rule(), 3), ...often(() => this.dismiss(), 2)];
       case "RULED":
@@ -166,7 +185,7 @@ export class RandomOrder implements OrderCase {
 
   private negotiate(): void {
     const { random, ledger } = this;
-    const { terms, status, advance } = this.record;
+    const { terms, status, advance, inspectionEarned } = this.record;
     const pending = ledger.view.get(orderProposals, this.order);
     if (pending !== undefined && random.below(2) === 0) {
       if (advance !== undefined) this.send("Max", { kind: "advance.consent", advance, proposal: pending });
@@ -179,14 +198,39 @@ export class RandomOrder implements OrderCase {
       dueAt: this.fixture.after(5n * DAY),
     };
     const proposal = ["ACCEPTED", "MAKING"].includes(status)
-      ? random.pick([{ kind: "cancel" }, { kind: "amend", terms: amended }])
-      : { kind: "settle", ruling: this.ruling() };
+      ? random.pick([
+          { kind: "cancel", inspectionEarned },
+          { kind: "amend", terms: amended },
+        ])
+      : { kind: "settle", ruling: this.ruling(), inspectionEarned };
     this.send(random.pick(SIDES), { kind: "order.propose", proposal });
+    this.earnedAtProposal = inspectionEarned;
+  }
+
+  /** The inspector works before a proposal to cancel, or between it and its approval. */
+  private raceApproval(): void {
+    const isInspectedFirst = this.random.below(2) === 0;
+    if (isInspectedFirst) this.inspect();
+
+    const { inspectionEarned } = this.record;
+    const proposal = { kind: "cancel", inspectionEarned };
+    this.send("Cy", { kind: "order.propose", proposal });
+    this.earnedAtProposal = inspectionEarned;
+
+    if (!isInspectedFirst) this.inspect();
+    this.send("Mia", { kind: "order.approve", proposal });
   }
 
   private rule(): void {
+    if (this.record.status !== "DISPUTED") return;
+
     const ruling = { ...this.ruling(), inspectionBps: this.bps() };
-    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest });
+    const { received } = this.record;
+    this.seenByArbiter = received;
+
+    // Units change hands before the signed ruling is executed.
+    for (let moves = this.random.below(3); moves > 0; moves--) this.handOver();
+    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest, received });
   }
 
   private dismiss(): void {
