@@ -65,12 +65,16 @@ export class PassportFixture extends FabricationFixture {
     return sealed;
   }
 
-  prove({ seal, chip }: Sealed, purpose: "check" | "activate" = "check", by = "Ivo"): void {
+  prove(sealed: Sealed, purpose: "check" | "activate" = "check", by = "Ivo"): void {
+    this.mustSend(by, this.proveOp(sealed, purpose, by));
+  }
+
+  proveOp({ seal, chip }: Sealed, purpose: "check" | "activate", by: string) {
     const { chain, engine } = this.ledger;
     const request = { seal, height: engine.height, salt: new Uint8Array(16), purpose: { kind: purpose } };
     const block = must(this.view.get(blocks, request.height), "a block").hash;
     const challenge = challengeDigest(chain, { ...request, block, by: this.ledger.id(by) });
-    this.mustSend(by, { kind: "seal.prove", ...request, response: chip.respond(chain, challenge) });
+    return { kind: "seal.prove", ...request, response: chip.respond(chain, challenge) };
   }
 
   /** Proves the chip and then a copy of it, which has the same counter. */

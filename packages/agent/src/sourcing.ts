@@ -28,6 +28,7 @@ import {
   getIfReadable,
   participantName,
   processWarnings,
+  sealCheckWarnings,
   type TaskClient,
   withProvenState,
 } from "@touchmark/tasks/internal";
@@ -95,7 +96,8 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
           );
         }
       }
-      const [warning] = await processWarnings(client, order);
+      const unitWarnings = await sealCheckWarnings(client, terms, shipped);
+      const [warning] = [...unitWarnings, ...(await processWarnings(client, order))];
       if (warning !== undefined) throw new Waiting(`a person must receive or dispute ${name}. ${warning}`);
       await receiveOrder(client, { order });
       const price = await client.money(terms.quantity * terms.unitPrice, terms.currency);

@@ -12,6 +12,7 @@ export * from "./records/design-lookup.ts";
 export * from "./records/design-metadata.ts";
 export * from "./records/names.ts";
 export { type PeerList, peerList } from "./records/node-access.ts";
+export * from "./records/ordered-units.ts";
 export * from "./records/pages.ts";
 export * from "./records/part-lookup.ts";
 export * from "./records/process.ts";

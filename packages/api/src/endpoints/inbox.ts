@@ -53,7 +53,8 @@ const nextPages = trailing(list(inboxCursor, 0, INBOX_GROUPS.length));
 
 /** A notice is ending when this much time or less remains. Webhooks and emails then repeat it. */
 export const NOTICE_ENDING_TERM = 2n * DAY;
-const OTHERWISE_LENGTH_MAX = 1_024;
+/** An order's notice must fit with every reason of a seal check, for its units and for their parts. */
+const OTHERWISE_LENGTH_MAX = 4_096;
 
 /** I-24: the part of a notice that a participant's registrar can read. It names no order, party or design. */
 const announcement = {

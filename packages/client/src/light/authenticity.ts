@@ -24,6 +24,7 @@ import {
   sealSlots,
   subjectsOfUnit,
   tokenToText,
+  type UnitProblem,
   units,
   versions,
 } from "@touchmark/state";
@@ -192,6 +193,7 @@ export interface ProvenReader extends Pick<LightClient, "read"> {
 }
 
 const ENTRIES_MAX = 1_000;
+const IN_PART = "In an installed part";
 const ENDED_EARLY = "The remaining records: the check ended early";
 
 /**
@@ -252,13 +254,18 @@ function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityRea
 }
 
 function reasonOf(code: AuthenticityCode, subject: string, detail?: string): AuthenticityReason {
-  const [result, explanation] = REASONS[code];
-  return {
-    code,
-    result,
-    subject,
-    message: detail === undefined ? explanation : `${explanation} (${detail})`,
-  };
+  const [result] = REASONS[code];
+  return { code, result, subject, message: explain(code, detail) };
+}
+
+function explain(code: AuthenticityCode, detail: string | undefined): string {
+  const [, explanation] = REASONS[code];
+  return detail === undefined ? explanation : `${explanation} (${detail})`;
+}
+
+/** The message of the reason that a check would give for this problem. */
+export function describeUnitProblem({ code, isInPart }: UnitProblem): string {
+  return explain(code, isInPart ? IN_PART : undefined);
 }
 
 /** Ends the check early. The reason has already been recorded. */
@@ -444,7 +451,7 @@ class AuthenticityCheck {
     // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
     for (const code of unit.partProblems) {
-      if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, "In an installed part");
+      if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, IN_PART);
     }
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {

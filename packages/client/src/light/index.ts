@@ -38,6 +38,7 @@ export {
   type AuthenticitySubject,
   type ChipChallenge,
   describeFurtherSeal,
+  describeUnitProblem,
   isOnlyUnavailable,
   isOnlyUnpaid,
   isOnlyUnsealed,

@@ -624,6 +624,7 @@ export const recallsManifest = {
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
     CODE_USED: [1311, "Code has already been used", "Check the code to see when it was first used."],
+    UNIT_SEALED: [1312, "A seal identifies this unit, so its code proves nothing", "Scan the seal instead."],
     LOT_RECALLED: [
       3000,
       "Lot is recalled or has a quality warning",

@@ -248,6 +248,11 @@ const CODES = casesOf(setUp, {
       const op = it.useCodeOp(it.coded());
       it.trySend("Cy", op, op);
     },
+    UNIT_SEALED: (it) => {
+      const unit = it.coded();
+      it.ledger.plant(units, unit, { ...it.unit(unit), unsealedSlots: ["lid"] });
+      it.trySend("Cy", it.useCodeOp(unit));
+    },
   },
   "unit.assignMarket": {
     ok: (it) => it.trySend("Mia", { kind: "unit.assignMarket", unit: it.liveUnit(), market: "EU" }),

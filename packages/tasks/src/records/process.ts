@@ -184,7 +184,7 @@ export async function readShownProcess(client: TaskClient, { terms, units }: Ord
   };
 }
 
-export function serialsText({ serials }: OrderStepResult): string {
+export function serialsText({ serials }: Pick<OrderStepResult, "serials">): string {
   const others = serials.length - SERIALS_NAMED_MAX;
   return `${serials.slice(0, SERIALS_NAMED_MAX).join(", ")}${others > 0 ? ` and ${others} more` : ""}`;
 }

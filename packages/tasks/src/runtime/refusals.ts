@@ -49,6 +49,7 @@ const FIXES: ReadonlyMap<string, Suggestion> = new Map([
   ["IN_DEFAULT", { task: "finance.invoice.pay" }],
   ["MACHINE_STORAGE_QUOTA", { task: "file.list", by: "The machine's owner" }],
   ["CODE_USED", { task: "unit.code.check" }],
+  ["UNIT_SEALED", { task: "unit.seal.scan" }],
   ["PARAMETER_OUT_OF_BOUNDS", { task: "governance.parameter.list" }],
 ]);
 

@@ -184,7 +184,7 @@ taskStories("trade", {
 
   async "a buyer that cannot activate a replacement seal is advised to ask a certifier"(story) {
     await createHub(story);
-    await story.run('order create "Wheel hub" --maker mia --price 12.00 --require-seal true --as cy');
+    await story.run('order create "Wheel hub" --maker mia --price 12.00 --require-seal false --as cy');
     await story.run('order accept "Wheel hub" --as mia');
     await make(story);
 

@@ -10,12 +10,23 @@ import { type Story, taskStories } from "../../../../test/support/stories/story.
 const PUBLISH_HUB =
   'design create hub.stl --title "Wheel hub" --price 1.00 --policy open --tolerance bore=8mm+-0.1mm --as ada';
 
+const CODE = /\b(?:[0-9A-Z]{5}-){3}[0-9A-Z]{5}\b/;
+
 /** Mia makes wheel hubs for Cy's order. */
 async function makeForOrder(story: Story, flags = ""): Promise<void> {
   await story.run(PUBLISH_HUB);
   await story.run(`order create "Wheel hub" --maker mia --price 10.00 ${flags} --as cy`);
   for (const step of ["order accept", "production job start", "production job finish"])
     await story.run(`${step} "Wheel hub" --as mia`);
+}
+
+/** Mia retires the activated seal of her unit, and activates the next one in another slot. */
+async function makeWithUnsealedSlot(story: Story, requiresSeal: boolean): Promise<void> {
+  await makeForOrder(story, `--require-seal ${requiresSeal} --seal-activation maker`);
+  await story.run("unit seal create --count 2 --as sealer");
+  await story.run("unit seal attach WHEEL-HUB-1 --slot lid --as mia");
+  await story.run("unit seal retire WHEEL-HUB-1 --as mia");
+  await story.run("unit seal attach WHEEL-HUB-1 --slot base --as mia");
 }
 
 async function deliver(story: Story): Promise<void> {
@@ -131,6 +142,49 @@ taskStories("units", {
     await story.example(units.acceptUnit);
     expect(await changes()).toEqual({ cy: 1_250, ben: -1_250 });
     await story.example(units.retireUnit, { "--as cy": "--as ben" });
+  },
+
+  async "a product with a chip and a code is sold, and the check of its code says to scan the seal"(story) {
+    await makeForOrder(story, "--require-seal true");
+    await story.run("unit seal create --count 1 --as sealer");
+    const [code] = (await story.run("unit code create WHEEL-HUB-1 --as mia")).match(CODE) ?? [];
+    await story.run('unit seal attach --order "Wheel hub" --as mia');
+    await story.run('order ship "Wheel hub" --as mia');
+    expect(await story.run('order receive "Wheel hub" --as cy')).not.toMatch(/warning/i);
+
+    const advice = await story.failure(`unit code check WHEEL-HUB-1 ${code} --as cy`);
+    expect(advice).toMatch(/SCAN THE SEAL.*unit seal scan/s);
+    expect(advice).not.toMatch(/counterfeit|copy/);
+    expect(await story.run("unit seal scan WHEEL-HUB-1 --as cy")).toContain("GENUINE");
+  },
+
+  async "an owner that has used the code gets a seal from a certifier"(story) {
+    await makeForOrder(story);
+    await story.run("unit seal create --count 1 --as sealer");
+    const [code] = (await story.run("unit code create WHEEL-HUB-1 --as mia")).match(CODE) ?? [];
+    await deliver(story);
+    expect(await story.run(`unit code check WHEEL-HUB-1 ${code} --as cy`)).toContain("GENUINE");
+
+    const attached = await story.run("unit seal attach WHEEL-HUB-1 --as cy");
+    expect(attached).toContain("A certifier must activate");
+    await story.run(`unit seal activate ${await story.labelOf("WHEEL-HUB-1")} --as certifier`);
+    expect(await story.run("unit seal scan WHEEL-HUB-1 --as cy")).toContain("GENUINE");
+  },
+
+  async "a maker cannot ship a unit with an unsealed slot in an order that requires seals"(story) {
+    await makeWithUnsealedSlot(story, true);
+    const advice = await story.failure('order ship "Wheel hub" --as mia');
+    expect(advice).toMatch(/WHEEL-HUB-1 has no active seal in the slot "lid".*unit seal attach/s);
+  },
+
+  async "a buyer is warned of an unsealed slot before it takes or pays for the unit"(story) {
+    await makeWithUnsealedSlot(story, false);
+    await story.run('order ship "Wheel hub" --as mia');
+
+    const warning = "WHEEL-HUB-1: A seal was retired";
+    expect(await story.run('order receive "Wheel hub" --dry-run --as cy')).toContain(warning);
+    expect(await story.run('order receive "Wheel hub" --custody-only --as cy')).toContain(warning);
+    expect(await story.run('order confirm "Wheel hub" --dry-run --as cy')).toContain(warning);
   },
 
   async "a unit that fails inspection is reworked, conceded and scrapped"(story) {

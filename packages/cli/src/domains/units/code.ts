@@ -30,6 +30,7 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
     "first use": "Run `touchmark unit verify` for the details.",
     "already used": "Unless you checked it then, the label may be a copy. Contact the maker.",
     "wrong code": "Check the code for typing errors. If it is correct, the item may be a counterfeit.",
+    "scan the seal": "Run `touchmark unit seal scan`, or tap the item's NFC tag with a phone.",
   }[result];
   throw new CliError(
     "NOT_GENUINE",

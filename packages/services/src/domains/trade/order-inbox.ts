@@ -152,9 +152,9 @@ function* productionEntries(
   // A buyer activates seals when it receives the units.
   const activator = { inspector: terms.inspector, maker: terms.maker, buyer: undefined }[terms.activation];
   const boundSeals = made.flatMap((unit) =>
-    unit.seals.filter((it) => it.status === "BOUND").map(({ slot }) => ({ unit, slot })),
+    unit.seals.filter((it) => it.status === "BOUND").map((seal) => ({ unit, seal })),
   );
-  const forCertifier = boundSeals.filter(({ unit, slot }) => replacementNeedsCertifier(ctx, unit, slot));
+  const forCertifier = boundSeals.filter(({ unit, seal }) => replacementNeedsCertifier(ctx, unit, seal));
   if (isMe(ctx, activator) && boundSeals.length > forCertifier.length) yield due("order.activateSeals");
 
   if (!isMaker) return;
@@ -194,8 +194,11 @@ function* shippingEntries(
   const isSealBroken = made.some((unit) =>
     unit.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
+  // A unit without any seal has the entry for attaching seals.
+  const mustReseal =
+    order.terms.requiresSeal && made.some((it) => it.unsealedSlots.length > 0 && it.seals.length > 0);
   const hasOpenWork = hasWaitingSteps || failed.length > 0 || away.length > 0 || hasWarning;
-  if (obstacles.has("certificates") || isSealBroken || needsCertifier) {
+  if (obstacles.has("certificates") || isSealBroken || mustReseal || needsCertifier) {
     yield due("order.unblock");
   } else if (obstacles.size === 0 && !hasOpenWork) {
     yield due(order.purchase ? "shop.ship" : "order.ship");

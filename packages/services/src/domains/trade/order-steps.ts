@@ -1,5 +1,6 @@
 /** A-19: inbox entries for an order's next steps. The ledger's `nextSteps` gives their deadline and its effect. */
 import { type InboxAction, NOTICE_ENDING_TERM } from "@touchmark/api";
+import { describeUnitProblem } from "@touchmark/client/light";
 import { formatMoney, otherwiseText, settlementText } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
 import {
@@ -12,8 +13,10 @@ import {
   nextSteps,
   type Order,
   type OrderAction,
+  problemsOfOrderedUnit,
   type Settlement,
   type Unit,
+  type UnitProblem,
   units,
 } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry } from "../../indexer/inbox-rule.ts";
@@ -51,12 +54,13 @@ export class OrderSteps {
     const { ctx, order, pending } = this;
     const plain = this.entry(action);
     if (pending === undefined) return plain;
+
     const warned = pending.payable
-      .map((id) => ({ id, ...ctx.require(units, id) }))
-      .filter((it) => acknowledgementOfUnit(ctx, it.id, it) !== undefined);
+      .map((id) => ({ id, ...ctx.require(units, id), problems: problemsOfOrderedUnit(ctx, id, order.terms) }))
+      .filter((it) => it.problems.length > 0 || acknowledgementOfUnit(ctx, it.id, it) !== undefined);
     return {
       ...plain,
-      otherwise: [plain.otherwise, ...warningTexts(ctx, warned), HOW_TO_DISPUTE].join(" "),
+      otherwise: [plain.otherwise, ...warningTexts(ctx, warned), ...problemTexts(warned), HOW_TO_DISPUTE].join(" "),
       notice: {
         outcome: settlementText(order, pending, this.money),
         unitsWithWarnings: warned.map((it) => it.id),
@@ -71,7 +75,16 @@ export class OrderSteps {
   };
 }
 
-function warningTexts(ctx: InboxContext, warned: readonly (Unit & { readonly id: Id<"unit"> })[]): string[] {
+type WarnedUnit = Unit & { readonly id: Id<"unit">; readonly problems: readonly UnitProblem[] };
+
+function problemTexts(warned: readonly WarnedUnit[]): string[] {
+  const messages = warned.flatMap((it) => it.problems.map(describeUnitProblem));
+  return [...Map.groupBy(messages, (it) => it)].map(
+    ([message, { length }]) => `Warning for ${length === 1 ? "1 unit" : `${length} units`}: ${message}`,
+  );
+}
+
+function warningTexts(ctx: InboxContext, warned: readonly WarnedUnit[]): string[] {
   const counts = {
     "an open recall": warned.filter((it) => isAffected(ctx, it.id, it)).length,
     "a failed inspection": warned.filter((it) => hasFailedInspection(ctx, it)).length,

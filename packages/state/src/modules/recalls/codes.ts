@@ -22,6 +22,7 @@ import {
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { codeRegistered, codeUsed, marketAssigned } from "../../shared/digital-thread/recall-events.ts";
+import { isIdentifiedBySeal } from "../../shared/digital-thread/seal-replacement.ts";
 import { isEndOfLife, isHeldBy } from "../../shared/digital-thread/transitions.ts";
 import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
 import { isInDelivery } from "../trade/orders/hooks.ts";
@@ -75,14 +76,16 @@ export const useCode = operation({
   rights: { staff: ["integration"], session: "daily", essential: false },
   staffCost: { none: "It records a check, and changes no owner or warning" },
   description:
-    "Record the first use of a unit's scratch-off code. The code signs the unit, a random nonce and optionally the country where it is checked.",
-  codes: ["CODE_INVALID", "CODE_USED"],
+    "Record the first use of a unit's scratch-off code. The code signs the unit, a random nonce and optionally the country where it is checked. Not allowed while the unit has a seal or an unsealed slot.",
+  codes: ["CODE_INVALID", "CODE_USED", "UNIT_SEALED"],
   events: [codeUsed],
   objects: (fields) => [fields.unit],
   verifiesChip: true,
   run(ctx, { unit, nonce, country, signature }) {
     const { key, firstUse } = ctx.require(scratchCodes, unit);
     check(firstUse === undefined, "CODE_USED");
+    check(!isIdentifiedBySeal(ctx, unit, ctx.require(units, unit)), "UNIT_SEALED");
+
     const message = codeUseDigest(ctx.chain, { unit, nonce, country });
     check(
       ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature }),

@@ -5,12 +5,13 @@
 import { type Digest, equalBytes, type Id } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, type Keyspace } from "@touchmark/engine";
 import { assemblyCounters, unitUsage } from "../../records/meters.ts";
-import { SEAL_PROBLEMS, sealSlots, seals } from "../../records/seals.ts";
+import { SEAL_PROBLEMS, type Seal, sealSlots, seals } from "../../records/seals.ts";
 import {
   assemblyFlags,
   namingConsents,
   PART_PROBLEMS,
   type PartProblem,
+  type PublicUnit,
   type Unit,
   units,
 } from "../../records/units.ts";
@@ -62,18 +63,21 @@ export function publishAssembly(ctx: Context, id: Id<"unit">): void {
 
 /** The problems of a unit and of every part inside it. */
 export function problemsOf(ctx: Context, id: Id<"unit">, unit: Unit): readonly PartProblem[] {
+  const statuses = (ctx.get(sealSlots, id) ?? []).map((it) => ctx.require(seals, it.seal).status);
+  const found = [...unit.partProblems, ...ownProblemsOf(unit, statuses)];
+  return PART_PROBLEMS.filter((it) => found.includes(it));
+}
+
+/** The problems of a unit whose bound seals have these statuses, without those of its parts. */
+export function ownProblemsOf(unit: PublicUnit, statuses: readonly Seal["status"][]): readonly PartProblem[] {
   const { flag, compromisedSeal, unsealedSlots } = unit;
-  const slots = ctx.get(sealSlots, id) ?? [];
-  const found = [
-    ...unit.partProblems,
-    ...slots.map((it) => SEAL_PROBLEMS[ctx.require(seals, it.seal).status]),
-  ];
+  const found: (string | undefined)[] = statuses.map((it) => SEAL_PROBLEMS[it]);
   if (flag !== "none") found.push(flag === "stolen" ? "FLAGGED_STOLEN" : "FLAGGED_LOST");
   if (unit.quality === "FAIL" || unit.isReworked) found.push("INSPECTION_FAILED");
   if (compromisedSeal !== undefined) {
     found.push(compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED");
   }
   if (unsealedSlots.length > 0) found.push("SEAL_REMOVED");
-  else if (slots.length === 0) found.push("NO_SEAL");
+  else if (statuses.length === 0) found.push("NO_SEAL");
   return PART_PROBLEMS.filter((it) => found.includes(it));
 }

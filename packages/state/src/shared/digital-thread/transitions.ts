@@ -37,6 +37,7 @@ import {
   sealRetired,
 } from "./events.ts";
 import { passReturnToPart } from "./repayments.ts";
+import { replacementNeedsCertifier } from "./seal-replacement.ts";
 import { changeParts, changeUnit, emitUnitEvent } from "./unit-writer.ts";
 import { endAccrual } from "./usage.ts";
 
@@ -191,21 +192,28 @@ export function sealsOf(state: StateView, unit: Id<"unit">): readonly Seal[] {
 }
 
 /**
- * Whether the unit's seals allow shipping. All must be ACTIVE, or BOUND if the buyer activates them. If the
- * order requires a seal, there must be at least one seal. Anyone with a chip's key can make it look opened or
- * cloned, so such a seal can ship. The buyer must acknowledge its notice (A-6).
+ * Whether the unit's seals allow shipping. All must be ACTIVE, or BOUND if the buyer activates them. Anyone with a
+ * chip's key can make it look opened or cloned, so such a seal can ship. The buyer must acknowledge its notice (A-6).
  */
 export function sealsReady(
   state: StateView,
-  unit: Id<"unit">,
+  id: Id<"unit">,
   { activation, requiresSeal }: Pick<Terms, "activation" | "requiresSeal">,
 ): boolean {
-  const unitSeals = sealsOf(state, unit);
-  if (unitSeals.length === 0) return !requiresSeal;
+  const unitSeals = sealsOf(state, id);
+  if (requiresSeal && lacksSeal(state, id, unitSeals)) return false;
+
   return unitSeals.every(
     ({ status, notice }) =>
       notice !== undefined || status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
   );
+}
+
+/** Whether the unit has no seal, has an unsealed slot, or has a seal that only a certifier can activate. */
+function lacksSeal(state: StateView, id: Id<"unit">, unitSeals: readonly Seal[]): boolean {
+  const unit = must(state.get(units, id), "an ordered unit");
+  if (unitSeals.length === 0 || unit.unsealedSlots.length > 0) return true;
+  return unitSeals.some((it) => it.status === "BOUND" && replacementNeedsCertifier(state, unit, it));
 }
 
 /** Retires the seal and frees its slot. The caller must declare the event `seal.retired`. */

@@ -34,8 +34,9 @@ export class DesignFixture {
   readonly ledger: Ledger;
   private contentCount = 0;
 
-  constructor(options: LedgerOptions = {}) {
-    this.ledger = fundedLedger({ Cy: 100_000, Mia: 100_000, Ada: 10_000 }, options);
+  /** Pass `ledger` to add these helpers to another fixture. */
+  constructor(options: LedgerOptions = {}, ledger?: Ledger) {
+    this.ledger = ledger ?? fundedLedger({ Cy: 100_000, Mia: 100_000, Ada: 10_000 }, options);
   }
 
   after(duration: bigint): Nanos {

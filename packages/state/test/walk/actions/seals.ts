@@ -76,7 +76,7 @@ function purposeOf(world: World, seal: Seal): { readonly purpose: ProofPurpose; 
   const isOpen = order !== undefined && order.status !== "SETTLED" && order.status !== "CANCELLED";
   if (seal.status === "BOUND") {
     const { activation, inspector, buyer, maker } = order?.terms ?? {};
-    const isReplacement = unit?.unsealedSlots.some((it) => it === seal.slot) === true;
+    const isReplacement = seal.followsCode === true || unit?.unsealedSlots.some((it) => it === seal.slot) === true;
     const activator =
       activation === undefined || !isOpen || isReplacement
         ? undefined

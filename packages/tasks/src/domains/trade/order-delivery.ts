@@ -21,6 +21,7 @@ import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
 import { acknowledgementFor, acknowledgeWarningsField, despiteWarningsField } from "../../fields/warnings.ts";
 import { type Found, participantName } from "../../records/names.ts";
+import { sealCheckWarnings } from "../../records/ordered-units.ts";
 import { readOrderProcess, warningsOfProcess } from "../../records/process.ts";
 import { batchesOf } from "../../runtime/batches.ts";
 import type { TaskClient } from "../../runtime/client.ts";
@@ -140,7 +141,7 @@ async function checkShippable(
   terms: Terms,
   unit: Id<"unit">,
 ): Promise<void> {
-  const { serial, quality } = (await client.get(publicUnits, unit)) ?? {};
+  const { serial, quality, unsealedSlots = [] } = (await client.get(publicUnits, unit)) ?? {};
   const found = await sealsOnUnits(client, [unit]);
   const unmet = async (problem: string, name: string, party: Id<"acct"> | undefined, advice = "") =>
     new InputError(`${serial} ${problem}`, advice, "NOT_READY_TO_SHIP", {
@@ -157,6 +158,16 @@ async function checkShippable(
       "Scrap it, and then make another.",
     );
   }
+
+  const emptySlot = unsealedSlots.find((slot) => !found.some(({ record }) => record.slot === slot));
+  if (terms.requiresSeal && emptySlot !== undefined) {
+    throw new InputError(
+      `${serial} has no active seal in the slot ${JSON.stringify(emptySlot)}`,
+      "Its seal there was retired, and a seal in another slot does not replace it.",
+      "NOT_READY_TO_SHIP",
+      { fix: suggest("unit.seal.attach", idToText("unit", unit), { slot: emptySlot }) },
+    );
+  }
   if (terms.requiresSeal && found.length === 0) {
     throw await unmet("has no seal", "unit.seal.attach", terms.maker);
   }
@@ -167,14 +178,15 @@ async function checkShippable(
   const forCertifier = await sealsForCertifier(client, await client.require(units, unit), found);
   if (forCertifier.length > 0) {
     const problem = `${serial} has a replacement seal, which only a certifier can activate`;
-    if (terms.activation !== "buyer") {
+    if (terms.requiresSeal || terms.activation !== "buyer") {
       throw new InputError(problem, "", "NOT_READY_TO_SHIP", { fix: suggestCertifier(unit) });
     }
     // The ledger lets this unit ship.
     client.warn(`${problem}. Until then, the buyer cannot scan and receive it.`);
   }
 
-  if (terms.activation !== "buyer") {
+  const mustReseal = terms.requiresSeal && unsealedSlots.length > 0;
+  if (mustReseal || terms.activation !== "buyer") {
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
   }
 }
@@ -317,13 +329,13 @@ export const receiveOrder = task({
 
     const order = await requireOrderFor(client, id, "receive", "confirm");
     const arriving = await arrivingUnits(client, id, order);
+    const held = [...order.received, ...arriving];
     if (isCustodyOnly || status === "DISPUTED") {
-      await confirmCustody(client, order, status === "DISPUTED");
+      await confirmCustody(client, order, held);
       await acceptCustody(run, arriving);
       return { isConfirmed: false };
     }
 
-    const held = [...order.received, ...arriving];
     const chips = await client.chips();
     await requireChips(client, held, chips);
 
@@ -353,10 +365,20 @@ export const receiveOrder = task({
   output: (out) => orderOutput(out),
 });
 
-/** Shows the order's process warnings. Only a disputed order needs a confirmation. */
-async function confirmCustody(client: TaskClient, order: Order, isDisputed: boolean): Promise<void> {
-  for (const warning of warningsOfProcess(await readOrderProcess(client, order))) client.warn(warning);
-  if (!isDisputed) return;
+/** The warnings that the ledger does not ask the buyer to acknowledge. */
+async function receiptWarnings(
+  client: TaskClient,
+  order: Order,
+  ids: readonly Id<"unit">[],
+): Promise<readonly string[]> {
+  const process = await readOrderProcess(client, order);
+  return [...(await sealCheckWarnings(client, order.terms, ids)), ...warningsOfProcess(process)];
+}
+
+/** Shows the warnings of the units. Only a disputed order needs a confirmation. */
+async function confirmCustody(client: TaskClient, order: Order, held: readonly Id<"unit">[]): Promise<void> {
+  for (const warning of await receiptWarnings(client, order, held)) client.warn(warning);
+  if (order.status !== "DISPUTED") return;
 
   await client.confirm({
     title: `Accept the units of the disputed order for ${await describeGoods(client, order.terms)}`,
@@ -474,8 +496,8 @@ export async function confirmRelease(
   ...notes: readonly string[]
 ): Promise<void> {
   const { terms } = order;
-  const warnings = warningsOfProcess(await readOrderProcess(client, order));
   const settlement = settlementOf(order, pendingOutcome(order), client.now());
+  const warnings = await receiptWarnings(client, order, settlement.payable);
   const isFinal = paysMakerInFull(settlement);
   if (order.purchase !== undefined && isFinal) return await confirmReceipt(client, terms, warnings);
 

@@ -94,6 +94,11 @@ function jobSteps({ order: { terms }, jobs: all, units }: OrderProduction): read
   ];
 }
 
+/** Whether the unit has an unsealed slot to which no new seal is attached. */
+function hasEmptySlot({ record, seals }: SealedUnit): boolean {
+  return record.unsealedSlots.some((slot) => !seals.some((it) => it.record.slot === slot));
+}
+
 function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): readonly ProductionStep[] {
   const { maker, inspector, requiresInspection, requiresSeal, activation } = terms;
   const isRejected = (it: SealedUnit) => requiresInspection && it.record.quality === "FAIL";
@@ -103,10 +108,19 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
       seals.some((seal) => fits(seal.record.status) && !forCertifier.includes(seal)),
     );
 
+  // A unit without any seal is in the step for attaching seals.
+  const unusable = withSeal((it) => it !== "BOUND" && it !== "ACTIVE");
+  const isBlocked = (unit: SealedUnit) =>
+    unusable.includes(unit) || (requiresSeal && unit.seals.length > 0 && hasEmptySlot(unit));
+
+  // A buyer activates seals when it receives the units, but a unit with an unsealed slot cannot ship until then.
+  const needsActivation = ({ record }: SealedUnit) =>
+    activation !== "buyer" || (requiresSeal && record.unsealedSlots.length > 0);
+
   const steps = [
     { kind: "replace", by: maker, units: units.filter(isRejected) },
     { kind: "assemble", by: maker, units: incomplete },
-    { kind: "unblock", by: maker, units: withSeal((it) => it !== "BOUND" && it !== "ACTIVE") },
+    { kind: "unblock", by: maker, units: kept.filter(isBlocked) },
     {
       kind: "inspect",
       by: inspector ?? maker,
@@ -120,11 +134,10 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
       isOptional: !requiresSeal,
       units: kept.filter((it) => it.seals.length === 0),
     },
-    // A buyer activates seals when it receives the units.
     {
       kind: "activateSeals",
       by: terms[activation] ?? maker,
-      units: activation === "buyer" ? [] : withSeal((it) => it === "BOUND"),
+      units: withSeal((it) => it === "BOUND").filter(needsActivation),
     },
     // No certifier is a party to the order, so the maker must find one.
     { kind: "askCertifier", by: maker, units: kept.filter((it) => it.forCertifier.length > 0) },

@@ -10,6 +10,7 @@ import {
   CODE_NONCE_BYTES,
   chainDigest,
   codeUseDigest,
+  isIdentifiedBySeal,
   publicUnits,
   scratchCodes,
   units,
@@ -21,6 +22,7 @@ import { requireActingAs } from "../../records/checks.ts";
 import { namedUnits } from "../../records/production-names.ts";
 import { batchesOf } from "../../runtime/batches.ts";
 import type { TaskClient } from "../../runtime/client.ts";
+import { withProvenState } from "../../runtime/proven-state.ts";
 import type { Run } from "../../runtime/run.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { isSealable } from "./seal-fields.ts";
@@ -72,7 +74,7 @@ export const createCodes = task({
   audience: ["maker"],
   title: "Issue codes",
   summary: "Create a scratch-off code for each of your unsold units",
-  details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
+  details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them. A code cannot be used while its unit has a seal.",
   examples: ["WHEEL-HUB-1 --as mia"],
   input: UNSOLD_UNITS,
   async execute(client, input, run) {
@@ -120,8 +122,8 @@ export interface CodeInput extends Pick<IssuedCode, "unit" | "code"> {
 }
 
 interface CodeUse {
-  readonly result: "first use" | "already used" | "wrong code";
-  /** Undefined for a wrong code. */
+  readonly result: "first use" | "already used" | "wrong code" | "scan the seal";
+  /** Undefined for a wrong code, and for a code that a seal has made unusable. */
   readonly firstUsedAt: Nanos | undefined;
 }
 
@@ -147,7 +149,7 @@ export const checkCode = task({
   title: "Check a scratch-off code",
   summary: "Check a scratch-off code, and record its first use",
   details:
-    "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning.",
+    "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning. If the unit has a seal, scan that instead.",
   examples: ["WHEEL-HUB-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
   input: {
     ...unitFields(),
@@ -171,6 +173,7 @@ export const checkCode = task({
       "first use": `${warnings.length === 0 ? "GENUINE: the" : "The"} code matches, and this is its first use`,
       "already used": `ALREADY USED: the code was first used on ${firstUsedAt && timeToText(firstUsedAt)}`,
       "wrong code": "WRONG CODE: the code does not belong to this unit",
+      "scan the seal": "SCAN THE SEAL: a seal identifies this unit, so its code does not prove that the item is genuine",
     };
     return messages[result];
   },
@@ -194,22 +197,32 @@ async function relayUse(client: TaskClient, input: CodeInput, run: Run): Promise
   }
 
   const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
-  if (before.firstUse === undefined || (await run.isSigned("code.use"))) {
+  const isUsable = before.firstUse === undefined && !(await isSealed(client, unit));
+  if (isUsable || (await run.isSigned("code.use"))) {
     await run
       .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
       .catch(ignoreLostRace);
   }
 
   const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
-  if (firstUse === undefined) throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
+  if (firstUse === undefined) {
+    if (await isSealed(client, unit)) return { result: "scan the seal", firstUsedAt: undefined };
+    throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
+  }
   return {
     result: equalBytes(firstUse.nonce, nonce) ? "first use" : "already used",
     firstUsedAt: firstUse.at,
   };
 }
 
+async function isSealed(client: TaskClient, id: Id<"unit">): Promise<boolean> {
+  const unit = await client.require(publicUnits, id);
+  return await withProvenState(client, (state) => isIdentifiedBySeal(state, id, unit));
+}
+
+/** Another check, or a new seal, came first. */
 function ignoreLostRace(error: unknown): void {
-  if (!(error instanceof TransactionError && error.code === "CODE_USED")) throw error;
+  if (!(error instanceof TransactionError && ["CODE_USED", "UNIT_SEALED"].includes(error.code))) throw error;
 }
 
 export const assignMarket = task({

@@ -9,7 +9,7 @@ import {
   TransactionError,
 } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
+import { orders, type PublicSeal, publicSeals, sealSlots, units } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../../fields/units.ts";
@@ -90,9 +90,9 @@ async function blankSeals(client: TaskClient, chips: readonly SealChip[], count:
   );
 }
 
-async function activatorOf(client: TaskClient, id: Id<"unit">, slot: string) {
+async function activatorOf(client: TaskClient, id: Id<"unit">, seal: PublicSeal) {
   const unit = await client.require(units, id);
-  if (await needsCertifier(client, unit, slot)) return "certifier";
+  if (await needsCertifier(client, unit, seal)) return "certifier";
 
   const { order, royalty } = unit;
   // A sold unit's order has ended, and its owner may not be allowed to read it.
@@ -104,7 +104,7 @@ async function activatorOf(client: TaskClient, id: Id<"unit">, slot: string) {
 const ACTIVATORS = {
   inspector: "The order's inspector must activate each seal.",
   buyer: "The buyer activates each seal on receipt.",
-  certifier: "A certifier must activate each seal that replaces an activated one.",
+  certifier: "A certifier must activate each seal that replaces an activated one, or a used scratch-off code.",
   independent: "A participant that is independent of you must activate each seal.",
 } as const;
 
@@ -206,10 +206,13 @@ async function activateAttachedSeals(client: TaskClient, run: Run, { all, slot, 
   let activator: keyof typeof ACTIVATORS | undefined;
   for (const unit of all) {
     const seal = await sealInSlot(client, unit, slot);
-    const party = await activatorOf(client, unit, slot);
-    if (seal !== undefined) seals.push(seal);
+    if (seal === undefined) continue;
+    seals.push(seal);
+
+    const record = await client.require(publicSeals, seal);
+    const party = await activatorOf(client, unit, record);
     if (party === "maker") byMaker.push(unit);
-    else if (seal && (await client.get(publicSeals, seal))?.status === "BOUND") activator = party;
+    else if (record.status === "BOUND") activator = party;
   }
 
   await scanSeals(client, run, { units: byMaker, purpose: { kind: "activate" }, chips });

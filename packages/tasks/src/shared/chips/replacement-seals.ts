@@ -1,7 +1,7 @@
-/** SE-3: a seal that replaces an activated one needs a certifier, whatever the order's terms say. */
+/** SE-3: a seal that replaces an activated one or a used code needs a certifier, whatever the order's terms say. */
 import type { Suggestion } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { replacementNeedsCertifier, type StateView } from "@touchmark/state";
+import { type PublicSeal, replacementNeedsCertifier, type StateView } from "@touchmark/state";
 import type { TaskClient } from "../../runtime/client.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
 import { suggest } from "../../runtime/task-runner.ts";
@@ -10,12 +10,8 @@ import type { UnitSeal } from "./seal-scans.ts";
 type Reader = Pick<TaskClient, "getEntry">;
 type SealedRecord = Parameters<typeof replacementNeedsCertifier>[1];
 
-export function needsCertifier(
-  client: Reader,
-  unit: SealedRecord,
-  slot: string | undefined,
-): Promise<boolean> {
-  const read = (state: StateView) => replacementNeedsCertifier(state, unit, slot);
+export function needsCertifier(client: Reader, unit: SealedRecord, seal: PublicSeal): Promise<boolean> {
+  const read = (state: StateView) => replacementNeedsCertifier(state, unit, seal);
   return withProvenState(client, read, { isDenialAbsent: true });
 }
 
@@ -27,7 +23,7 @@ export async function sealsForCertifier(
 ): Promise<readonly UnitSeal[]> {
   const found: UnitSeal[] = [];
   for (const seal of seals.filter((it) => it.record.status === "BOUND")) {
-    if (await needsCertifier(client, unit, seal.record.slot)) found.push(seal);
+    if (await needsCertifier(client, unit, seal.record)) found.push(seal);
   }
   return found;
 }

@@ -51,7 +51,7 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
     case "unblock":
       return {
         task: `replace ${units} with an unusable seal`,
-        help: "An arbiter can clear a suspected seal, and a suspended one can be resumed. Otherwise scrap the unit and make another.",
+        help: "An arbiter can clear a suspected seal, and a suspended one can be resumed. A retired seal needs a new one in the same slot. Otherwise scrap the unit and make another.",
       };
     case "attachSeals":
       return {
@@ -66,7 +66,7 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
     case "askCertifier":
       return {
         task: `ask a certifier to activate the new seals of ${units}`,
-        help: "They replace activated seals, so an independent certifier must examine the units and scan their chips.",
+        help: "They replace activated seals or used codes, so an independent certifier must examine the units and scan their chips.",
       };
     case "ship":
       return {

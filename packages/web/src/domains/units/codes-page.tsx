@@ -46,6 +46,16 @@ export function CodesPage() {
 }
 
 function CheckResult({ check: { result, firstUsedAt, warnings } }: { readonly check: CodeCheck }) {
+  if (result === "scan the seal") {
+    return (
+      <Notice tone="warning" title="Scan the seal">
+        <p>A seal identifies this unit, so its code does not prove that the item is genuine.</p>
+        {warnings.map((it) => (
+          <p>{it.message}</p>
+        ))}
+      </Notice>
+    );
+  }
   if (firstUsedAt === undefined) {
     return (
       <Notice tone="danger" title="Wrong code">
