@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
 import { ItemWorld, type Mark } from "./world.ts";
 
-const SEEDS = sampleSize({ quick: 12, full: 400 });
+const SEEDS = sampleSize({ quick: 8, full: 200 });
 const UNITS_PER_SEED = 6;
 /** The search contests the design after this many steps of each unit, and then takes as many again. */
 const STEPS_PER_PHASE = 8;

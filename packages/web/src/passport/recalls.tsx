@@ -37,14 +37,17 @@ export function Recalls({ product: { recalls } }: { readonly product: Product })
   );
 }
 
-export function ScratchCode({ product: { code } }: { readonly product: Product }) {
+export function ScratchCode({ product: { code, seals, unit } }: { readonly product: Product }) {
   if (code === undefined) return null;
+
+  const isSealed = seals.length > 0 || unit.unsealedSlots.length > 0;
+  const advice = isSealed
+    ? "A seal identifies this unit, so scan the seal instead."
+    : "Its first check shows whether the label is genuine.";
   return (
     <Card title="Scratch-off code">
       {code.firstUse === undefined ? (
-        <p class="small">
-          The code on this unit's label has not been used. Its first check shows whether the label is genuine.
-        </p>
+        <p class="small">The code on this unit's label has not been used. {advice}</p>
       ) : (
         <p class="small">
           The code was first used on <Time value={code.firstUse.at} />. If your label is still covered, it is

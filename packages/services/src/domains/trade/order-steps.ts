@@ -60,7 +60,12 @@ export class OrderSteps {
       .filter((it) => it.problems.length > 0 || acknowledgementOfUnit(ctx, it.id, it) !== undefined);
     return {
       ...plain,
-      otherwise: [plain.otherwise, ...warningTexts(ctx, warned), ...problemTexts(warned), HOW_TO_DISPUTE].join(" "),
+      otherwise: [
+        plain.otherwise,
+        ...warningTexts(ctx, warned),
+        ...problemTexts(warned),
+        HOW_TO_DISPUTE,
+      ].join(" "),
       notice: {
         outcome: settlementText(order, pending, this.money),
         unitsWithWarnings: warned.map((it) => it.id),

@@ -20,6 +20,7 @@ import {
   requireActing,
 } from "@touchmark/engine";
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
+import { sealSlots } from "../../records/seals.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { codeRegistered, codeUsed, marketAssigned } from "../../shared/digital-thread/recall-events.ts";
 import { isIdentifiedBySeal } from "../../shared/digital-thread/seal-replacement.ts";
@@ -84,7 +85,7 @@ export const useCode = operation({
   run(ctx, { unit, nonce, country, signature }) {
     const { key, firstUse } = ctx.require(scratchCodes, unit);
     check(firstUse === undefined, "CODE_USED");
-    check(!isIdentifiedBySeal(ctx, unit, ctx.require(units, unit)), "UNIT_SEALED");
+    check(!isIdentifiedBySeal(ctx.require(units, unit), ctx.get(sealSlots, unit)), "UNIT_SEALED");
 
     const message = codeUseDigest(ctx.chain, { unit, nonce, country });
     check(

@@ -6,16 +6,12 @@ import type { Id } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
 import { designVersions, ownerOfVersion } from "../../records/designs.ts";
 import { scratchCodes } from "../../records/recalls.ts";
-import { type PublicSeal, sealSlots, seals } from "../../records/seals.ts";
+import { type PublicSeal, type SealSlots, sealSlots, seals } from "../../records/seals.ts";
 import type { Unit } from "../../records/units.ts";
 
 /** RC-10: whether the unit has a seal or an unsealed slot. Its code could then be on another item than its chip. */
-export function isIdentifiedBySeal(
-  state: StateView,
-  id: Id<"unit">,
-  { unsealedSlots }: Pick<Unit, "unsealedSlots">,
-): boolean {
-  return unsealedSlots.length > 0 || state.get(sealSlots, id) !== undefined;
+export function isIdentifiedBySeal(unit: Pick<Unit, "unsealedSlots">, slots: SealSlots | undefined): boolean {
+  return slots !== undefined || unit.unsealedSlots.length > 0;
 }
 
 /**

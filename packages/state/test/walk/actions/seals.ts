@@ -76,7 +76,8 @@ function purposeOf(world: World, seal: Seal): { readonly purpose: ProofPurpose; 
   const isOpen = order !== undefined && order.status !== "SETTLED" && order.status !== "CANCELLED";
   if (seal.status === "BOUND") {
     const { activation, inspector, buyer, maker } = order?.terms ?? {};
-    const isReplacement = seal.followsCode === true || unit?.unsealedSlots.some((it) => it === seal.slot) === true;
+    const isReplacement =
+      seal.followsCode === true || unit?.unsealedSlots.some((it) => it === seal.slot) === true;
     const activator =
       activation === undefined || !isOpen || isReplacement
         ? undefined

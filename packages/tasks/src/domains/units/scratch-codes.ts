@@ -13,6 +13,7 @@ import {
   isIdentifiedBySeal,
   publicUnits,
   scratchCodes,
+  sealSlots,
   units,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
@@ -22,7 +23,6 @@ import { requireActingAs } from "../../records/checks.ts";
 import { namedUnits } from "../../records/production-names.ts";
 import { batchesOf } from "../../runtime/batches.ts";
 import type { TaskClient } from "../../runtime/client.ts";
-import { withProvenState } from "../../runtime/proven-state.ts";
 import type { Run } from "../../runtime/run.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { isSealable } from "./seal-fields.ts";
@@ -74,7 +74,8 @@ export const createCodes = task({
   audience: ["maker"],
   title: "Issue codes",
   summary: "Create a scratch-off code for each of your unsold units",
-  details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them. A code cannot be used while its unit has a seal.",
+  details:
+    "The codes are shown once. Print each one under a scratch-off layer, and then delete them. A code cannot be used while its unit has a seal.",
   examples: ["WHEEL-HUB-1 --as mia"],
   input: UNSOLD_UNITS,
   async execute(client, input, run) {
@@ -173,7 +174,8 @@ export const checkCode = task({
       "first use": `${warnings.length === 0 ? "GENUINE: the" : "The"} code matches, and this is its first use`,
       "already used": `ALREADY USED: the code was first used on ${firstUsedAt && timeToText(firstUsedAt)}`,
       "wrong code": "WRONG CODE: the code does not belong to this unit",
-      "scan the seal": "SCAN THE SEAL: a seal identifies this unit, so its code does not prove that the item is genuine",
+      "scan the seal":
+        "SCAN THE SEAL: a seal identifies this unit, so its code does not prove that the item is genuine",
     };
     return messages[result];
   },
@@ -216,8 +218,8 @@ async function relayUse(client: TaskClient, input: CodeInput, run: Run): Promise
 }
 
 async function isSealed(client: TaskClient, id: Id<"unit">): Promise<boolean> {
-  const unit = await client.require(publicUnits, id);
-  return await withProvenState(client, (state) => isIdentifiedBySeal(state, id, unit));
+  const [unit, slots] = await Promise.all([client.get(publicUnits, id), client.get(sealSlots, id)]);
+  return unit !== undefined && isIdentifiedBySeal(unit, slots);
 }
 
 /** Another check, or a new seal, came first. */

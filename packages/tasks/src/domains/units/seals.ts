@@ -104,7 +104,8 @@ async function activatorOf(client: TaskClient, id: Id<"unit">, seal: PublicSeal)
 const ACTIVATORS = {
   inspector: "The order's inspector must activate each seal.",
   buyer: "The buyer activates each seal on receipt.",
-  certifier: "A certifier must activate each seal that replaces an activated one, or a used scratch-off code.",
+  certifier:
+    "A certifier must activate each seal that replaces an activated one, or a used scratch-off code.",
   independent: "A participant that is independent of you must activate each seal.",
 } as const;
 
