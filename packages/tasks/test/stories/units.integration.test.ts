@@ -153,7 +153,7 @@ taskStories("units", {
     expect(await story.run('order receive "Wheel hub" --as cy')).not.toMatch(/warning/i);
 
     const advice = await story.failure(`unit code check WHEEL-HUB-1 ${code} --as cy`);
-    expect(advice).toMatch(/SCAN THE SEAL.*unit seal scan/s);
+    expect(advice).toMatch(/"scan the seal".*unit seal scan/s);
     expect(advice).not.toMatch(/counterfeit|copy/);
     expect(await story.run("unit seal scan WHEEL-HUB-1 --as cy")).toContain("GENUINE");
   },
