@@ -97,7 +97,7 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
         }
       }
       const unitWarnings = await sealCheckWarnings(client, terms, shipped);
-      const [warning] = [...unitWarnings, ...(await processWarnings(client, order))];
+      const warning = unitWarnings[0] ?? (await processWarnings(client, order))[0];
       if (warning !== undefined) throw new Waiting(`a person must receive or dispute ${name}. ${warning}`);
       await receiveOrder(client, { order });
       const price = await client.money(terms.quantity * terms.unitPrice, terms.currency);

@@ -207,10 +207,10 @@ async function activateAttachedSeals(client: TaskClient, run: Run, { all, slot, 
   let activator: keyof typeof ACTIVATORS | undefined;
   for (const unit of all) {
     const seal = await sealInSlot(client, unit, slot);
-    if (seal === undefined) continue;
+    const record = seal && (await client.get(publicSeals, seal));
+    if (seal === undefined || record === undefined) continue;
     seals.push(seal);
 
-    const record = await client.require(publicSeals, seal);
     const party = await activatorOf(client, unit, record);
     if (party === "maker") byMaker.push(unit);
     else if (record.status === "BOUND") activator = party;
