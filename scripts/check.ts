@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { COMPILER_ENV } from "./release/checkout.ts";
 
 const HELP = `Usage: pnpm check
 
@@ -30,8 +31,7 @@ const GATES: readonly Gate[] = [
   { name: "rules", command: process.execPath, args: [join(ROOT, "scripts/check-rules.ts")] },
 ];
 
-/** The compiler is a Go program. These settings trade memory for fewer garbage collections. */
-const ENV = { GOGC: "400", GOMEMLIMIT: "4GiB", ...process.env };
+const ENV = { ...COMPILER_ENV, ...process.env };
 
 /** Prints the tool's output when it ends, because the tools run at the same time. */
 async function passes({ name, command, args }: Gate): Promise<boolean> {

@@ -5,6 +5,9 @@ import { promisify } from "node:util";
 
 export const ROOT = join(import.meta.dirname, "../..");
 
+/** The compiler is a Go program. These settings trade memory for fewer garbage collections. */
+export const COMPILER_ENV = { GOGC: "400", GOMEMLIMIT: "4GiB" };
+
 export interface Manifest {
   readonly name: string;
   readonly version: string;
@@ -25,7 +28,8 @@ export function readManifest(directory: string): Manifest {
 /** Returns the program's output. The error includes it too, because the compiler reports there. */
 export async function run(program: string, args: readonly string[], cwd = ROOT): Promise<string> {
   try {
-    return (await promisify(execFile)(program, args, { cwd })).stdout;
+    return (await promisify(execFile)(program, args, { cwd, env: { ...COMPILER_ENV, ...process.env } }))
+      .stdout;
   } catch (cause) {
     const { stdout = "", stderr = "" } = Object(cause);
     throw new Error(`${program} ${args.join(" ")}:\n${stdout}${stderr}`, { cause });

@@ -1,11 +1,29 @@
 /** N-376: builds an earlier release with its own scripts, lockfile and tools. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest, run } from "./checkout.ts";
 import type { Release } from "./releases.ts";
 
-export async function buildPreviousRelease({ release, commit }: Release, directory: string): Promise<void> {
+/** A directory that keeps built releases between test runs. Leave it unset for a release that you publish. */
+const CACHE_VARIABLE = "TEST_RELEASES";
+
+export async function buildPreviousRelease(release: Release, directory: string): Promise<void> {
+  const cache = process.env[CACHE_VARIABLE];
+  if (!cache) return await build(release, directory);
+
+  const cached = join(cache, release.commit);
+  if (!existsSync(cached)) {
+    // Renamed at the end, so that an interrupted build is never used.
+    mkdirSync(cache, { recursive: true });
+    const temporary = mkdtempSync(`${cached}-`);
+    await build(release, temporary);
+    renameSync(temporary, cached);
+  }
+  cpSync(cached, directory, { recursive: true, verbatimSymlinks: true });
+}
+
+async function build({ release, commit }: Release, directory: string): Promise<void> {
   console.log(`Building the previous release, ${release}`);
   // Outside the checkout, so that the build cannot find a package of this release.
   const source = mkdtempSync(join(tmpdir(), "touchmark-previous-"));
