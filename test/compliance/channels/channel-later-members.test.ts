@@ -5,7 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, must } from "@touchmark/core";
 import { channelValidators, storeKey } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { channelGenesisOf, joinChannel } from "@touchmark/tasks/internal/channels";
+import { channelGenesisOf, claimChannelValidator, joinChannel } from "@touchmark/tasks/internal/channels";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   FOUR_MEMBERS,
@@ -32,16 +32,14 @@ interface JoinOptions {
   readonly isGuest?: boolean;
 }
 
-/** Joins as a script does, without a person to confirm. Returns "ok", or the error's code and advice. */
-async function join(channel: TestChannel, name: string, options: JoinOptions = {}) {
-  const { acceptTerms, keyName = `${name}/${channel.name}`, isGuest = false } = options;
+function clientOf(name: string, acceptTerms?: string): TaskClient {
   main.block();
   vi.setSystemTime(main.clock.nowMs);
 
   const api = new Api({ url: "http://127.0.0.1:1" });
   vi.spyOn(api, "proof").mockImplementation((key) => main.proof(key));
   vi.spyOn(api, "setChanges").mockImplementation((from) => main.setChanges(from));
-  const client = new TaskClient({
+  return new TaskClient({
     apis: [api],
     trusted: main.trusted,
     crypto: NATIVE_CRYPTO,
@@ -52,7 +50,12 @@ async function join(channel: TestChannel, name: string, options: JoinOptions = {
       return Promise.reject(SENT);
     },
   });
+}
 
+/** Joins as a script does, without a person to confirm. Returns "ok", or the error's code and advice. */
+async function join(channel: TestChannel, name: string, options: JoinOptions = {}) {
+  const { acceptTerms, keyName = `${name}/${channel.name}`, isGuest = false } = options;
+  const client = clientOf(name, acceptTerms);
   const genesis = must(channelGenesisOf(channel.chain.genesis), "a channel genesis");
   try {
     await joinChannel(client, { genesis, validator: isGuest ? undefined : signerNamed(keyName) });
@@ -95,6 +98,15 @@ test("H-22 companies that the creator listed as guests are no founders, and are 
   expect(code).toBe("TERMS_REQUIRED");
   expect(advice).toContain(`Founded by: ${label("acme")}\n`);
   expect((await join(channel, "cast", { isGuest: true })).code).toBe("ok");
+});
+
+test("H-22 a company that has never been a member cannot join by replacing a validator key", async () => {
+  const channel = TestChannel.open(main, { members: ["acme"] });
+  const replace = (name: string) =>
+    claimChannelValidator(clientOf(name), channel.id, signerNamed(`${name}/second`));
+
+  await expect(replace("bolt")).rejects.toMatchObject({ advice: expect.stringContaining("channel join") });
+  await expect(replace("acme")).rejects.toBe(SENT);
 });
 
 test("H-22 the terms name a member that came and went, and a removal changes them", async () => {

@@ -235,6 +235,15 @@ describe("an ordered unit", () => {
     return { unit, otherwise, listed: notice?.unitsWithWarnings, reasons: await world.reasonsForBuyer(unit) };
   }
 
+  test("A-6 the notice names a seal that the buyer cannot activate, because it follows a used code", async () => {
+    const { unit, listed } = await noticeAfter("buyer", (world, ordered) => {
+      world.coded(ordered);
+      world.useCode(ordered);
+      world.bound(ordered);
+    });
+    expect(listed).toEqual([unit]);
+  });
+
   test.each([
     ["an unsealed slot", sealInOtherSlot],
     ["a part with a suspended seal", suspendPart],

@@ -205,16 +205,22 @@ test("A-9 a ruling from ledger version 2 scraps the void units that the buyer ha
 });
 
 describe("FI-13 a return during a dispute", () => {
-  /** Max has financed the order. Cy has disputed it, and offers back the units that it has received. */
-  function financed(repayment: number, receivedCount = 2) {
-    const deal = shipped();
-    const { it, ledger, order } = deal;
+  function fundAdvance({ it, ledger, order }: Case, repayment: number): Id<"advn"> {
     plantRole(ledger, "Max", "financier");
     it.mustSend("Mia", { kind: "pay.transfer", to: ledger.id("Max"), currency: "EUR", amount: 1_000 });
+
     const loan = { order, financier: ledger.id("Max"), amount: 1_000, repayment };
     const request = { kind: "advance.request", ...loan, lateInterest: { bpsPerYear: 0, capBps: 0 } };
     const advance = idIn(it.mustSend("Mia", request), "advance.requested", "advn", "advance");
     it.mustSend("Max", { kind: "advance.fund", advance });
+    return advance;
+  }
+
+  /** Max has financed the order. Cy has disputed it, and offers back the units that it has received. */
+  function financed(repayment: number, receivedCount = 2) {
+    const deal = shipped();
+    const { it } = deal;
+    const advance = fundAdvance(deal, repayment);
 
     const received = deal.units.slice(0, receivedCount);
     dispute(deal.accept("Cy", received)).offer("Cy", "Mia", received);
@@ -249,6 +255,21 @@ describe("FI-13 a return during a dispute", () => {
   test("cannot rely on a unit that the buyer has not accepted", () => {
     const { deal, takeBack } = financed(SHARE, 1);
     expect(takeBack([deal.first])).toBe("CONSENT_MISSING");
+  });
+
+  test("from the carrier needs consent too, even if the maker has opened the dispute", () => {
+    const it = new FabricationFixture();
+    const deal = new Deal(it, { carrier: it.ledger.id("Moe") }).make().ship();
+    const { order } = deal;
+    fundAdvance(deal, 3_000);
+
+    deal.accept("Moe");
+    it.mustSend("Moe", { kind: "order.deliver", order });
+    deal.offer("Moe", "Mia");
+    it.mustSend("Mia", { kind: "order.dispute", order, digest });
+
+    const takingBack = deal.units.map((unit) => it.acceptOp(unit, { what: "custody" }));
+    expect(it.trySend("Mia", ...takingBack)).toBe("CONSENT_MISSING");
   });
 
   test("is possible once the financier has consented to a settlement that voids the units", () => {

@@ -22,10 +22,14 @@ export function problemsOfOrderedUnit(
 ): readonly UnitProblem[] {
   const unit = must(state.get(publicUnits, id), "the passport of an ordered unit");
   const slots = state.get(sealSlots, id) ?? [];
-  const statuses = slots.map((it) => must(state.get(publicSeals, it.seal), "a bound seal").status);
+  const unitSeals = slots.map((it) => must(state.get(publicSeals, it.seal), "a bound seal"));
+  const statuses = unitSeals.map((it) => it.status);
 
+  // SE-3: a seal that follows a used code is a replacement, which the buyer cannot expect to activate.
+  const awaitsReplacement = unitSeals.some((it) => it.status === "BOUND" && it.followsCode === true);
+  const buyerActivates = activation === "buyer" && !awaitsReplacement;
   const isAgreed = (code: PartProblem) =>
-    (code === "NO_SEAL" && !requiresSeal) || (code === "SEAL_NOT_ACTIVATED" && activation === "buyer");
+    (code === "NO_SEAL" && !requiresSeal) || (code === "SEAL_NOT_ACTIVATED" && buyerActivates);
   const own = ownProblemsOf(unit, statuses).filter((it) => !isAgreed(it));
   // The seals of the assembly vouch for the parts that have none.
   const inParts = unit.partProblems.filter((it) => it !== "NO_SEAL");

@@ -149,12 +149,22 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
 }
 
 /** H-3: claims a new validator key of a member, unless it is claimed already. */
-export function claimChannelValidator(
+export async function claimChannelValidator(
   main: TaskClient,
   id: Id<"chan">,
   validator: AsyncSigner,
 ): Promise<void> {
-  return main.run("channel.claimValidator", [id, validator.publicKey], (run) =>
+  // H-22: the claim would make a guest a member, without the warning of `channel join`.
+  const { name, accounts } = await main.require(channels, id);
+  if (!includesId(accounts, await main.me())) {
+    throw new InputError(
+      `you have never been a member of the channel ${name}`,
+      "To become one, run `touchmark channel join` with an invitation.",
+      "NOT_YOURS",
+    );
+  }
+
+  await main.run("channel.claimValidator", [id, validator.publicKey], (run) =>
     claim(main, run, id, validator, () => Promise.resolve([])),
   );
 }

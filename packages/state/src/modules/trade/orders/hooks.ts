@@ -15,7 +15,14 @@ import {
   withoutId,
 } from "@touchmark/engine";
 import { jobs } from "../../../records/fabrication.ts";
-import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from "../../../records/orders.ts";
+import {
+  isOrderEnded,
+  ORDER_JOBS_MAX,
+  type Order,
+  orderProposals,
+  orders,
+  type Ruling,
+} from "../../../records/orders.ts";
 import { countReturn } from "./concessions.ts";
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
@@ -137,10 +144,14 @@ function dropDelivery(ctx: Context, id: Id<"ordr">, unit: Id<"unit">): void {
   changeOrder(ctx, id, { tendered, received: withoutId(order.received, unit) });
 }
 
+function earningsUnder(ctx: Context, order: Order, outcome: Ruling): Amount {
+  return settlementOf(order, outcome, ctx.now).division.earned;
+}
+
 /** What the maker earns if nobody acts any more. */
 function expectedEarnings(ctx: Context, order: Order): Amount {
   const outcome = order.status === "DISPUTED" ? outcomeWithoutRuling(order) : pendingOutcome(order);
-  return settlementOf(order, outcome, ctx.now).division.earned;
+  return earningsUnder(ctx, order, outcome);
 }
 
 /**
@@ -151,8 +162,13 @@ function requireAdvanceCovered(ctx: Context, before: Order, after: Order): void 
   const { status } = before;
   if (status !== "DELIVERED" && status !== "OVERDUE" && status !== "DISPUTED") return;
 
-  const left = expectedEarnings(ctx, after);
-  check(left >= expectedEarnings(ctx, before) || !needsConsent(ctx, after, left), "CONSENT_MISSING");
+  // The pending outcome counts during a dispute too, or the maker could dispute and then take back tendered units.
+  const outcomes = status === "DISPUTED" ? [pendingOutcome, outcomeWithoutRuling] : [pendingOutcome];
+  for (const outcomeOf of outcomes) {
+    const left = earningsUnder(ctx, after, outcomeOf(after));
+    const isReduced = left < earningsUnder(ctx, before, outcomeOf(before));
+    check(!isReduced || !needsConsent(ctx, after, left), "CONSENT_MISSING");
+  }
 }
 
 /** FI-13: whether the financier has consented to a settlement that voids the unit, and pays no more than is left. */
@@ -160,7 +176,7 @@ function isConsentedReturn(ctx: Context, id: Id<"ordr">, after: Order, unit: Id<
   const proposal = after.proposal?.hasConsent === true ? ctx.get(orderProposals, id) : undefined;
   if (proposal?.kind !== "settle" || !includesId(proposal.ruling.voidUnits, unit)) return false;
 
-  return settlementOf(after, proposal.ruling, ctx.now).division.earned <= expectedEarnings(ctx, after);
+  return earningsUnder(ctx, after, proposal.ruling) <= expectedEarnings(ctx, after);
 }
 
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
