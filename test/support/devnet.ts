@@ -211,7 +211,7 @@ async function beginChain(name: ChainName, access: Access, home: string): Promis
 
   if (name === "companies") {
     const plan = { directory: home, validators: 1, access, portBase: await claimPorts() };
-    await createDevnet({ ...plan, hasCompanyNames: true }, nodeInitialiser(realNodeHost()));
+    await createDevnet({ ...plan, isDemo: true }, nodeInitialiser(realNodeHost()));
     return [];
   }
 

@@ -2,6 +2,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurably } from "@touchmark/client/native";
+import { must } from "@touchmark/core";
+import type { Role } from "@touchmark/state";
 
 const PARTIES_FILE = "parties.yaml";
 const DEFAULT_COUNTRY = "DE";
@@ -112,16 +114,62 @@ export const COMPANIES = {
 
 const BY_KEY: ReadonlyMap<string, Company> = new Map(Object.entries(COMPANIES));
 
+/** The companies that have no address, by the name of the key. A person's company has that person's name. */
+const OTHER_COMPANY_NAMES: Readonly<Record<string, string>> = {
+  financier: "Kontor Trade Finance AG",
+  registrar: "Hanse Business Registry GmbH",
+  arbiter: "Falk Arbitration GmbH",
+  backup: "Roth Dispute Resolution GmbH",
+  sealer: "Siegelwerk Nord GmbH",
+  bureau: "Open Manufacturing Standards eV",
+  certifier: "Aurum Certification GmbH",
+  auditor: "Winter Audit & Calibration GmbH",
+  bank: "Talbach Bank AG",
+  attestor: "Lorenz Treuhand GmbH",
+  alice: "Alice Sommer Maschinenbau GmbH",
+  bob: "Bob Krueger Metallbau GmbH",
+  carol: "Carol Nowak Handel GmbH",
+  dave: "Dave Lindner Anlagenbau GmbH",
+};
+
+/** The validators' operators are named after rivers. There is one for each validator of the largest devnet. */
+const RIVERS = `
+  Elbe Isar Weser Neckar Mosel Spree Saale Ruhr Lahn Havel Ems Lech Fulda Werra Lippe Saar
+  Nahe Eider Mulde Aller Leine Sieg Tauber Jagst Kocher Iller Amper Naab Peene Trave Wupper`
+  .trim()
+  .split(/\s+/);
+
 /** How a participant is registered on the ledger. */
 export interface Profile {
   readonly name: string;
   readonly country: string;
 }
 
-/** A participant without a company, such as the arbiter, is always named after its key. */
-export function profileOf(key: string, hasCompanyNames: boolean): Profile {
-  const { name = key, country = DEFAULT_COUNTRY } = BY_KEY.get(key) ?? {};
-  return { name: hasCompanyNames ? name : key, country };
+/** A participant in a devnet's genesis. */
+export interface Founder {
+  /** The name of the key. */
+  readonly name: string;
+  readonly profile: Profile;
+  readonly roles: readonly Role[];
+}
+
+/** Outside a demo, a participant is named after its key. */
+export function founderOf(key: string, roles: readonly Role[], isDemo: boolean): Founder {
+  const { name = OTHER_COMPANY_NAMES[key], country = DEFAULT_COUNTRY } = BY_KEY.get(key) ?? {};
+  const profile = { name: isDemo ? must(name, `the company of ${key}`) : key, country };
+  return { name: key, profile, roles };
+}
+
+/** G-4: in a demo, as on a real network, certifiers and registrars operate the validators. They alternate. */
+export function operatorOf(index: number, isDemo: boolean): Founder {
+  const key = `operator-${index}`;
+  if (!isDemo) return founderOf(key, [], false);
+
+  const isCertifier = index % 2 === 0;
+  const river = must(RIVERS[index], `the company of ${key}`);
+  const name = `${river} ${isCertifier ? "Certification" : "Registry"} GmbH`;
+  const profile = { name, country: DEFAULT_COUNTRY };
+  return { name: key, profile, roles: [isCertifier ? "certifier" : "registrar"] };
 }
 
 export function partiesPath(directory: string): string {

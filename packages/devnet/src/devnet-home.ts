@@ -26,7 +26,7 @@ import {
   signFounderRequest,
   signOperatorRequest,
 } from "@touchmark/tasks/internal/governance";
-import type { Profile } from "./companies.ts";
+import type { Founder } from "./companies.ts";
 import { DevnetError } from "./errors.ts";
 import { listenOnLoopback } from "./listen.ts";
 
@@ -58,8 +58,8 @@ export interface DevnetPlan {
   readonly access: Access | undefined;
   /** From `genesisDomains`. The default is all optional domains. */
   readonly domains?: readonly string[] | undefined;
-  /** A new ledger names the participants after their companies. By default, it names them after their keys. */
-  readonly hasCompanyNames?: boolean;
+  /** A new ledger then has the companies' names instead of the keys' names, and its validators' operators have roles. */
+  readonly isDemo?: boolean;
 }
 
 const FOLLOWER = "follower";
@@ -220,13 +220,7 @@ function isDevnet(value: unknown): value is Devnet {
 }
 
 interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
-  readonly people: readonly {
-    /** The name of the key. */
-    readonly name: string;
-    readonly profile: Profile;
-    readonly roles: readonly Role[];
-    readonly secret: SecretKey;
-  }[];
+  readonly people: readonly (Founder & { readonly secret: SecretKey })[];
   /** The names of the participants that operate the validators, in the order of `people`. */
   readonly operators: readonly string[];
 }

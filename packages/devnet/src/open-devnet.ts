@@ -5,7 +5,7 @@ import { genesisDomains, genesisParameter, InputError } from "@touchmark/client"
 import { newKey } from "@touchmark/client/keys";
 import { listenHostOf, type NodeHost, peerAddressOf } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
-import { profileOf } from "./companies.ts";
+import { founderOf, operatorOf } from "./companies.ts";
 import {
   CURRENCY,
   CURRENCY_DECIMALS,
@@ -91,14 +91,14 @@ export async function createDevnet(
   parameters: ReturnType<typeof devnetParameters> = [],
 ): Promise<Devnet> {
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "members" } = plan;
-  const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
-  const people = [
-    ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles })),
-    ...operators.map((name) => ({ name, roles: [] })),
-  ].map((it) => ({ ...it, profile: profileOf(it.name, plan.hasCompanyNames === true), secret: newKey() }));
+  const isDemo = plan.isDemo === true;
+  const operators = Array.from({ length: validators }, (_, index) => operatorOf(index, isDemo));
+  const others = Object.entries(PARTICIPANTS).map(([key, { roles }]) => founderOf(key, roles, isDemo));
+  const people = [...others, ...operators].map((it) => ({ ...it, secret: newKey() }));
+
   return await createChain(
     initialise,
-    { directory, portBase, access, people, operators },
+    { directory, portBase, access, people, operators: operators.map((it) => it.name) },
     {
       name: "devnet",
       domains: plan.domains ?? genesisDomains("all"),

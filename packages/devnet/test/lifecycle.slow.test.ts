@@ -11,11 +11,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { channelsDirectory } from "@touchmark/client/native";
 import { parseParties } from "@touchmark/standards";
+import { VALIDATORS_MAX } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { claimPorts } from "../../../test/support/ports.ts";
 import { Actors } from "../src/actors.ts";
 import { DevnetChannel } from "../src/channel.ts";
-import { partiesPath, writePartiesFile } from "../src/companies.ts";
+import { operatorOf, partiesPath, writePartiesFile } from "../src/companies.ts";
 import { openDevnet } from "../src/open-devnet.ts";
 
 const HOST = { env: {}, nodeBinary: "absent", interrupted: new AbortController().signal };
@@ -52,7 +53,7 @@ test("a channel that is stopped while it starts launches no node", async () => {
 
 test("a demo's genesis has the companies' names and countries, and only the parties file has their addresses", async () => {
   const directory = newDirectory();
-  const plan = { directory, validators: 1, portBase: undefined, access: undefined, hasCompanyNames: true };
+  const plan = { directory, validators: 1, portBase: undefined, access: undefined, isDemo: true };
   const { accounts } = await openDevnet(HOST, plan, () => undefined);
   writePartiesFile(directory, accounts);
 
@@ -64,4 +65,9 @@ test("a demo's genesis has the companies' names and countries, and only the part
   const { byKey } = parseParties("parties.yaml", readFileSync(partiesPath(directory), "utf8"));
   expect(byKey.get(accounts["moe"] ?? "")).toMatchObject({ ...moe, street: "15 Crucible Yard" });
   expect(byKey.has("moe")).toBe(false);
+});
+
+test("each validator of the largest demo network has an operator with a name of its own", () => {
+  const operators = Array.from({ length: VALIDATORS_MAX }, (_, index) => operatorOf(index, true));
+  expect(new Set(operators.map((it) => it.profile.name)).size).toBe(VALIDATORS_MAX);
 });

@@ -1,7 +1,7 @@
 /** `touchmark devnet` as a user starts it: a process with four validators and the default home. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { setUp } from "@touchmark/devnet";
@@ -75,6 +75,18 @@ describe("a new devnet", () => {
     expect((await inNewTerminal("participant show moe --as cy")).out).toContain("Moe Hartley Additive Ltd");
     expect(await statusOf()).toMatchObject({ fastPeriods: true });
     expect(await inNewTerminal("devnet --validators 1 --exit")).toMatchObject({ code: EXIT.usage });
+  });
+
+  test("G-4 its validators are certifiers and registrars, and a request goes to the registrar with a server", async () => {
+    const { out } = await inNewTerminal("chain validators");
+    expect(out).toMatch(/^Elbe Certification GmbH +certifier /m);
+    expect(out).toMatch(/^Isar Registry GmbH +registrar /m);
+
+    const request = await inNewTerminal("participant request --name Dana --country DE");
+    const file = join(user.directory, "dana.json");
+    writeFileSync(file, request.out);
+    const approval = await inNewTerminal(`participant approve ${file} --as registrar --yes`);
+    expect(approval.code, `${request.err}${approval.err}`).toBe(EXIT.ok);
   });
 
   test.each([GOVERNANCE_PAGE, "load-testing.md"])("runs the commands in %s", async (page) => {

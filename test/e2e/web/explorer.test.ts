@@ -61,6 +61,10 @@ test("the validators page shows view changes, a search opens a record by the sta
     const validators = overview.validators.with(0, { ...overview.validators[0], voting: "NOT_VOTING" });
     return JSON.stringify({ ...overview, consensus: { view: 1, leader: key }, validators, viewChanges });
   });
+  await alterResponses(page, "**/v1/validators", (body) =>
+    body.replace('"roles":[]', '"roles":["registrar","certifier"]'),
+  );
+  await card(page, "Validator set").getByRole("cell", { name: "Registrar and certifier" }).waitFor();
   await card(page, "Latest view changes").getByText("No block arrived in time").waitFor();
   await card(page, "Validator set").getByText("Leader", { exact: true }).waitFor();
   await card(page, "Validator set").getByText("Not voting", { exact: true }).waitFor();

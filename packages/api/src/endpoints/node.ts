@@ -160,11 +160,21 @@ export const getActivity = get("/v1/activity", {
   response: jsonResponse("The intervals, oldest first.", activityResponse),
 });
 
+/** G-4: the operator of a new validator needs one of these roles. */
+export const OPERATOR_ROLES = ["registrar", "certifier"] as const;
+
 export const validatorsResponse = tuple({
   epoch: Epoch.schema,
   /** The current set, plus validators that are joining or leaving it. */
   items: list(
-    tuple({ key: publicKey, name: optional(text(1, 64)), isInSet: boolean, record: validators.value }),
+    tuple({
+      key: publicKey,
+      name: optional(text(1, 64)),
+      isInSet: boolean,
+      record: validators.value,
+      /** Whether the operator is a registrar, a certifier, both or neither. */
+      roles: trailing(list(choice(OPERATOR_ROLES), 0, OPERATOR_ROLES.length)),
+    }),
     0,
     MEMBERS_MAX,
   ),
@@ -174,7 +184,7 @@ export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
 export const listValidators = get("/v1/validators", {
   visibility: "public",
   description:
-    "Lists the validators of the current epoch, and those that are joining or leaving. A status describes membership, not health.",
+    "Lists the validators of the current epoch, and those that are joining or leaving. `roles` says whether an operator is a registrar or a certifier. A status describes membership, not health.",
   response: jsonResponse("The validators.", validatorsResponse),
 });
 

@@ -183,7 +183,7 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
-    hasCompanyNames: demo !== undefined,
+    isDemo: demo !== undefined,
   };
   const existing = findDevnet(plan);
   if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped") {

@@ -153,21 +153,24 @@ function votingAdvice({ readFlags, readAccess }: Session, isLocal: boolean): str
 const validatorsCommand = command("chain validators", {
   summary: "List the validators, and show a validator's operator which of them are voting",
   details:
-    "Anyone sees the membership, which says nothing about health. The column `voting` needs the key of a current validator's operator, an API key, or a node on this host.",
+    "Anyone sees the membership, which says nothing about health. The column `roles` shows whether an operator is a registrar or a certifier. The column `voting` needs the key of a current validator's operator, an API key, or a node on this host.",
   examples: ["chain validators", "chain validators --as operator-0"],
   csv: true,
 }).onSession(async (session) => {
   const { out, isCsv } = session;
-  const members = rowsOf(toJson(validatorsResponse, await session.api.call(listValidators)));
+  const response = await session.api.call(listValidators);
+  const members = rowsOf(toJson(validatorsResponse, response));
   const homes = await localHomesOf(session);
   const { reading, slowHome } = await readVoting(session, homes);
 
-  const rows = members.map(({ record, ...member }): Row => {
+  const rows = members.map(({ record, ...member }, index): Row => {
+    const roles = response.items[index]?.roles;
     const fields = objectOf(record);
     const voting = validatorWithKey(reading?.overview, member["key"])?.voting;
     return {
       ...member,
       ...fields,
+      roles: session.isJson ? roles : roles?.join(" "),
       membership: membershipOf(textOf(fields["status"])),
       voting: session.isJson ? voting : voting && votingText(voting),
       hasRecoveryKey: Boolean(fields["recovery"]),
@@ -177,8 +180,10 @@ const validatorsCommand = command("chain validators", {
   const summary = reading && votingSummary(reading.overview);
   const voting = summary !== undefined || isCsv ? ["voting"] : [];
   const rotation = rows.some((it) => it["nextSecret"]) ? ["nextSecret"] : [];
-  const columns = ["name", "key", "membership", ...voting, "isInSet", "hasRecoveryKey", "participant"];
-  out.list([...columns, ...rotation], rows, "No validators.", { csvColumns: ["status"] });
+  const columns = ["key", "membership", ...voting, "isInSet", "hasRecoveryKey", "participant", ...rotation];
+  // CSV has the roles last, so that a script finds the other columns in the same positions in every release.
+  const operator = isCsv ? ["name"] : ["name", "roles"];
+  out.list([...operator, ...columns], rows, "No validators.", { csvColumns: ["status", "roles"] });
 
   if (reading === undefined) out.note(VOTING_UNAVAILABLE);
   else if (summary === undefined)

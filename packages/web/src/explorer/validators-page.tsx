@@ -121,8 +121,13 @@ function lagOf({ clock }: Row): string {
   return clock.blocksBehind === 0 ? "Up to date" : countOf(clock.blocksBehind, "block");
 }
 
+function rolesOf({ roles = [] }: Row): string {
+  return roles.length === 0 ? "–" : humanize(roles.join(" and "));
+}
+
 const COLUMNS: readonly Column<Row>[] = [
   { header: "Operator", cell: (it) => <NameCell {...it} /> },
+  { header: "Role", cell: rolesOf },
   { header: "Key", wideOnly: true, cell: (it) => <Hex hex={bytesToHex(it.key)} /> },
   { header: "Supports", cell: ({ supported }) => (supported ? `Version ${supported}` : "–") },
 ];
@@ -230,7 +235,11 @@ function Validators({
           />
         )}
       </div>
-      <Card title="Validator set" actions={<ProofBadge isProven={false} />}>
+      <Card
+        title="Validator set"
+        description="The role says whether an operator is a registrar, which verifies participants, or a certifier, which certifies their products."
+        actions={<ProofBadge isProven={false} />}
+      >
         <Table
           label="Validators"
           columns={clocks === undefined ? COLUMNS : [...COLUMNS, ...CLOCK_COLUMNS]}

@@ -54,7 +54,10 @@ const requestCommand = command("participant request", {
       "--legal <file>",
       "Identify your legal entity by the document that it used in the genesis",
     ).conflicts("legalId"),
-    ["--registrar <participant>", "The registrar that will approve the request (default: the only one)"],
+    [
+      "--registrar <participant>",
+      "The registrar that will approve the request (default: the only one, or the only one with a server)",
+    ],
     ["--key <name>", "Name of the key, which is created if necessary (default: your name in lowercase)"],
     PLAIN_KEYS_FLAG,
   ],

@@ -7,13 +7,22 @@ import {
   listPeers,
   listSetChanges,
   listValidators,
+  OPERATOR_ROLES,
   Problem,
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
-import { bytesToHex, Epoch, equalBytes, must } from "@touchmark/core";
+import { bytesToHex, Epoch, equalBytes, must, Nanos } from "@touchmark/core";
 import { supportedVersion } from "@touchmark/node/runtime/release";
-import { readyNeeded, SINGLETON_KEY, scheduledDigest, validatorSet, validators } from "@touchmark/state";
+import {
+  hasRole,
+  participants,
+  readyNeeded,
+  SINGLETON_KEY,
+  scheduledDigest,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
 import { clocksOf, peersOf } from "../node-view.ts";
 import { namedValidatorOf, overviewAccessOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
@@ -45,13 +54,17 @@ export const NODE_ROUTES: readonly Route[] = [
     };
   }),
   route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),
-  route(listValidators, ({ chain: { view } }) => {
+  route(listValidators, ({ chain: { view }, finality }) => {
+    const now = finality.horizon ?? Nanos.min;
     const { epoch, current, members } = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
     const isInSet = new Set(current.map((key) => bytesToHex(key)));
     const items = members.flatMap((key) => {
       const record = view.get(validators, key);
       if (record === undefined) return [];
-      return [{ ...namedValidatorOf(view, key), isInSet: isInSet.has(bytesToHex(key)), record }];
+
+      const operator = must(view.get(participants, record.participant), "the validator's operator");
+      const roles = OPERATOR_ROLES.filter((it) => hasRole(operator, it, now));
+      return [{ ...namedValidatorOf(view, key), isInSet: isInSet.has(bytesToHex(key)), record, roles }];
     });
     return { epoch, items };
   }),

@@ -117,8 +117,13 @@ export async function listProposals(client: TaskClient): Promise<readonly Found<
 export async function findProposal(client: TaskClient, text: string): Promise<Found<"prop", Proposal>> {
   if (text.startsWith("prop1")) return await resolve(client, proposals, text);
 
+  // The name of a local key also means the participant that holds the key.
+  const holder = await client.options.alias?.(text);
+  const names = holder === undefined ? [text] : [text, await participantName(client, holder)];
+  const subjects = new Set(names.map((it) => it.toLowerCase()));
   const isAbout = async ({ action }: Proposal) =>
-    (await subjectOf(client, action)).toLowerCase() === text.toLowerCase();
+    subjects.has((await subjectOf(client, action)).toLowerCase());
+
   const matches: Found<"prop", Proposal>[] = [];
   for (const { id, record: claimed } of await listProposals(client)) {
     const record = (await isAbout(claimed)) ? await client.require(proposals, id) : undefined;

@@ -10,6 +10,7 @@ import { field } from "../../fields/field.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../../fields/key-requests.ts";
 import { roleField } from "../../fields/roles.ts";
 import { participantName } from "../../records/names.ts";
+import { listServers } from "../../records/servers.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Run } from "../../runtime/run.ts";
 import { suggest } from "../../runtime/task-runner.ts";
@@ -35,7 +36,7 @@ export interface RegistrationInput {
   readonly country: string;
   /** A register number, or the digest of a document as in a genesis. The default is the name. */
   readonly legal?: string | Digest | undefined;
-  /** The default is the network's only registrar. */
+  /** The default is the network's only registrar, or else the only one that has a server. */
   readonly registrar?: Id<"acct"> | undefined;
   /** Creates or unlocks the applicant's key. It is called only once the input is valid. */
   readonly signer: () => Promise<AsyncSigner>;
@@ -54,7 +55,7 @@ export async function requestRegistration(
   if (legalId !== undefined) requireLength("register number", legalId, LEGAL_ID_BYTES_MAX);
   const legalDigest = typeof legal === "string" ? legalDigestOf(country, legal) : legal;
 
-  const registrar = input.registrar ?? (await onlyRegistrar(client));
+  const registrar = input.registrar ?? (await defaultRegistrar(client));
   await requireRegistrar(client, registrar);
   const signer = await input.signer();
   await requireUnusedKey(client, signer.publicKey);
@@ -109,10 +110,14 @@ export async function listRegistrars(client: TaskClient) {
   return { registrars, isComplete: next === undefined };
 }
 
-async function onlyRegistrar(client: TaskClient): Promise<Id<"acct">> {
+async function defaultRegistrar(client: TaskClient): Promise<Id<"acct">> {
   const { registrars, isComplete } = await listRegistrars(client);
   const [only] = registrars;
   if (only !== undefined && registrars.length === 1 && isComplete) return only.id;
+
+  const [server, ...otherServers] = await listServers(client, "registrar");
+  if (server !== undefined && otherServers.length === 0) return server.participant;
+
   const names = await Promise.all(registrars.map((it) => participantName(client, it.id)));
   throw new InputError("no registrar given", `Choose one of these registrars: ${names.join(", ")}.`);
 }
