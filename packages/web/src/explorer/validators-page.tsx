@@ -121,6 +121,8 @@ function lagOf({ clock }: Row): string {
   return clock.blocksBehind === 0 ? "Up to date" : countOf(clock.blocksBehind, "block");
 }
 
+const ROLES_NOTE = "A registrar verifies participants. A certifier certifies their products and processes.";
+
 function rolesOf({ roles = [] }: Row): string {
   return roles.length === 0 ? "–" : humanize(roles.join(" and "));
 }
@@ -210,6 +212,7 @@ function Validators({
   clocks,
 }: Awaited<ReturnType<typeof readValidators>>) {
   const tolerated = Math.floor((status.validators - 1) / 3);
+  const hasRoles = rows.some(({ roles = [] }) => roles.length > 0);
   return (
     <>
       <ActivationNotice versions={versions} />
@@ -237,7 +240,7 @@ function Validators({
       </div>
       <Card
         title="Validator set"
-        description="The role says whether an operator is a registrar, which verifies participants, or a certifier, which certifies their products."
+        description={hasRoles ? ROLES_NOTE : undefined}
         actions={<ProofBadge isProven={false} />}
       >
         <Table
