@@ -121,8 +121,15 @@ function lagOf({ clock }: Row): string {
   return clock.blocksBehind === 0 ? "Up to date" : countOf(clock.blocksBehind, "block");
 }
 
+const ROLES_NOTE = "A registrar verifies participants. A certifier certifies their products and processes.";
+
+function rolesOf({ roles = [] }: Row): string {
+  return roles.length === 0 ? "–" : humanize(roles.join(" and "));
+}
+
 const COLUMNS: readonly Column<Row>[] = [
   { header: "Operator", cell: (it) => <NameCell {...it} /> },
+  { header: "Role", cell: rolesOf },
   { header: "Key", wideOnly: true, cell: (it) => <Hex hex={bytesToHex(it.key)} /> },
   { header: "Supports", cell: ({ supported }) => (supported ? `Version ${supported}` : "–") },
 ];
@@ -205,6 +212,7 @@ function Validators({
   clocks,
 }: Awaited<ReturnType<typeof readValidators>>) {
   const tolerated = Math.floor((status.validators - 1) / 3);
+  const hasRoles = rows.some(({ roles = [] }) => roles.length > 0);
   return (
     <>
       <ActivationNotice versions={versions} />
@@ -230,7 +238,11 @@ function Validators({
           />
         )}
       </div>
-      <Card title="Validator set" actions={<ProofBadge isProven={false} />}>
+      <Card
+        title="Validator set"
+        description={hasRoles ? ROLES_NOTE : undefined}
+        actions={<ProofBadge isProven={false} />}
+      >
         <Table
           label="Validators"
           columns={clocks === undefined ? COLUMNS : [...COLUMNS, ...CLOCK_COLUMNS]}
