@@ -4,6 +4,8 @@
  */
 import type { InboxAction } from "@touchmark/api";
 import { must } from "@touchmark/core";
+import type { Entity } from "@touchmark/state";
+import type { StateRule } from "./declarations/state-rule.ts";
 import { certificationDomain } from "./domains/certification/domain.ts";
 import { channelsDomain } from "./domains/channels/domain.ts";
 import { contractsDomain } from "./domains/contracts/domain.ts";
@@ -66,4 +68,11 @@ export function inboxText(action: InboxAction): InboxText {
     declared((it) => it.inbox?.[action]),
     `the text of ${action}`,
   );
+}
+
+/** Undefined for a kind of record that has no status. */
+export async function findStateRule({ path }: Pick<Entity, "path">): Promise<StateRule | undefined> {
+  const owner = declared((it) => (it.entities?.includes(path) ? it : undefined));
+  const rules: StateRule[] = Object.values((await owner?.states?.()) ?? {});
+  return rules.find((it) => it.entity.path === path);
 }

@@ -3,13 +3,14 @@ import { eachPage, isReadDenied } from "@touchmark/client";
 import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
+  entityOfId,
   parseEntryKey,
   projectionKeyOf,
   shapeOfEntry,
   shortIdText,
   shownJson,
 } from "@touchmark/client/text";
-import { type Json, type Shape, toJson } from "@touchmark/core";
+import { fromJson, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
 import {
   catalog,
   type Entity,
@@ -21,6 +22,7 @@ import {
   publicUnits,
 } from "@touchmark/state";
 import { warningLines } from "@touchmark/tasks/internal";
+import { findStateRule } from "@touchmark/tasks/internal/domains";
 import {
   type Columns,
   type EntityList,
@@ -29,6 +31,7 @@ import {
   parsePeriodEnd,
   rolesOf,
   searchPage,
+  stateText,
   statusesOf,
   tableText,
 } from "@touchmark/tasks/internal/reads";
@@ -126,6 +129,16 @@ async function readPermittedEntry(session: Session, light: LightClient | undefin
   });
 }
 
+/** Undefined for a kind of record that has no status. */
+async function statusText(id: string, json: Json): Promise<string | undefined> {
+  const entity = entityOfId(id)?.entity;
+  const rule = entity && (await findStateRule(entity));
+  if (entity === undefined || rule === undefined) return undefined;
+
+  const record = fromJson(entity.value, json);
+  return isRejection(record) ? undefined : stateText(rule.of(record));
+}
+
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
   const { api, out, isJson } = session;
   const light = await session.light();
@@ -153,7 +166,9 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
 
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id, ...counters, warnings });
-  out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
+  const fields = await readable(session, shape, record, isCurrencyCode(id) ? id : undefined);
+  const status = isPublicPart ? undefined : await statusText(id, record);
+  out.details(status === undefined ? fields : { ...objectOf(fields), status });
 
   if (isPublicPart) {
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");

@@ -36,6 +36,7 @@ import {
   type TextContext,
   type Value,
 } from "./output.ts";
+import { type ShownState, type StateRule, shownState, stateText } from "./state-rule.ts";
 
 const MORE_RESULTS =
   "There are more results. Raise the limit, or start the next page after the value of `next`.";
@@ -57,6 +58,18 @@ interface OutputKind<T, V, Part> extends Pick<Output<T>["definition"], "isNumber
 
 function plain(shown: string, text = shown): Value {
   return { kind: "text", shown, text: () => text };
+}
+
+function statusKind(badges: Badges) {
+  return { badges, schema: () => ({ ...TEXT, description: `One of: ${Object.keys(badges).join(", ")}.` }) };
+}
+
+function stateValue(state: ShownState, read?: (client: TaskClient) => Promise<ShownState>): Value {
+  async function text({ client, isCsv }: TextContext) {
+    if (isCsv) return state.status;
+    return stateText(client && read ? await read(client) : state);
+  }
+  return { kind: "status", badge: state.badge, text, ...(read && { read }) };
 }
 
 function nameOf({ client }: TextContext, id: Id<"acct">) {
@@ -158,16 +171,36 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
     return this.output<boolean, Value>(label, select, { schema: () => ({ type: "boolean" }), part });
   }
 
-  /** Only a page shows the badge, which `exception` can replace. The others show the code, which filters accept. */
+  /** The state of a record. Only a rule may derive it. */
+  state<V, Status extends string>(rule: StateRule<V, Status>, select: Select<T, NoInfer<V>, Absent>) {
+    return this.output<V, Value>("Status", select, {
+      ...statusKind(rule.badges),
+      json: (record) => rule.of(record).status,
+      part(record) {
+        const { read } = rule;
+        return stateValue(rule.of(record), read && ((client) => read(client, record)));
+      },
+    });
+  }
+
+  /** A state that a rule has already derived. */
+  derivedState(badges: Badges, select: Select<T, ShownState, Absent>) {
+    return this.output<ShownState, Value>("Status", select, {
+      ...statusKind(badges),
+      json: (it) => it.status,
+      part: (it) => stateValue(it),
+    });
+  }
+
+  /** The status of a row that has no record of its own. */
   status<Status extends string>(
     badges: Badges<Status>,
     select: Select<T, NoInfer<Status>, Absent>,
     exception?: Select<T, Badge>,
   ) {
     return this.output<Status, Value>("Status", select, {
-      badges,
-      schema: () => ({ ...TEXT, description: `One of: ${Object.keys(badges).join(", ")}.` }),
-      part: (it, data) => ({ kind: "status", badge: exception?.(data) ?? badges[it], text: () => it }),
+      ...statusKind(badges),
+      part: (it, data) => stateValue(shownState(badges, it, exception?.(data))),
     });
   }
 

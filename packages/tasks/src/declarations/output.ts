@@ -38,7 +38,7 @@ export interface TextContext {
 /** A value that fits in one cell. `text` is for a terminal or CSV, and the other fields are for a page. */
 export type Value = { text(context: TextContext): string | Promise<string> } & (
   | { readonly kind: "text"; readonly shown: string }
-  | { readonly kind: "status"; readonly badge: Badge }
+  | { readonly kind: "status"; readonly badge: Badge; read?(client: TaskClient): Promise<{ badge: Badge }> }
   | { readonly kind: "money"; readonly amount: number; readonly currency: string }
   | { readonly kind: "time"; readonly time: Nanos; readonly isRelative: boolean }
   | { readonly kind: "participant"; readonly id: Id<"acct"> }

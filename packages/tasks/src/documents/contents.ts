@@ -8,7 +8,6 @@ import { addressLines } from "../domains/messages/address-text.ts";
 import { describeContent } from "../domains/purchasing/packing.ts";
 import { itemRows, readPacking, readShipmentPage } from "../domains/purchasing/shipment-page.ts";
 import { readOrderPage } from "../domains/trade/order-page.ts";
-import { orderBadge } from "../domains/trade/order-reads.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -16,6 +15,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDay } from "../runtime/summary.ts";
 import { readAddress, readTracking } from "../shared/messages/order-details.ts";
 import { isPurchase, orderPriceLines, readOrderedPart } from "../shared/pricing/price-check.ts";
+import { orderState } from "../shared/trade/order-state.ts";
 import { payoutTotal } from "../shared/trade/payouts.ts";
 import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument } from "./pdf.ts";
@@ -76,7 +76,7 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
       Order: idToText("ordr", id),
       "Paid on": formatDay(order.placedAt),
       Status: outcome
-        ? `${orderBadge(order)[0]} on ${formatDay(outcome.at)}`
+        ? `${orderState.of(order).badge[0]} on ${formatDay(outcome.at)}`
         : "The payment is held until the order ends",
       "Tax rate": `${(terms.charges?.taxBps ?? 0) / BPS_PER_PERCENT}%`,
     },

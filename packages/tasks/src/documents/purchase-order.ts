@@ -14,6 +14,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { formatDay } from "../runtime/summary.ts";
 import { PartnerList } from "../shared/files/partner-list.ts";
 import { pricedLines } from "../shared/purchasing/prices.ts";
+import { purchaseState } from "../shared/purchasing/purchase-state.ts";
 import { memberAddress, withPartName } from "./names.ts";
 import type { PrintedDocument, Table } from "./pdf.ts";
 
@@ -80,7 +81,7 @@ export async function purchaseOrderDocument(
   parties?: Parties,
 ): Promise<PrintedDocument> {
   const order = await client.require(purchaseOrders, id);
-  const { reference, revision, status } = order;
+  const { reference, revision } = order;
   const lines = await pricedLines(client, order);
   const returns = await readPurchaseReturns(client, id, order);
   const { rows, total, totals, currency } = await describeOrderedLines(client, order, lines, returns);
@@ -99,6 +100,9 @@ export async function purchaseOrderDocument(
   });
   const sums = total === undefined ? [] : totals.map((it) => [it.label, it.value]);
   const last = sums.at(-1);
+
+  const { badge, isException } = purchaseState.of(order);
+  const isOnSchedule = isPurchaseOpen(order) && !isException;
   return {
     title: "Purchase order",
     fileName: `purchase-order-${reference.replace(/[^\w-]/g, "_")}.pdf`,
@@ -106,7 +110,7 @@ export async function purchaseOrderDocument(
       Number: reference,
       "Ordered on": formatDay(order.placedAt),
       Revision: revision > 0 ? `${revision}, which replaces all earlier ones` : undefined,
-      Status: isPurchaseOpen(order) ? undefined : `This order is ${status.toLowerCase()}`,
+      Status: isOnSchedule ? undefined : `This order is ${badge[0].toLowerCase()}`,
     },
     parties: {
       Buyer: await memberAddress(client, order.buyer, parties),

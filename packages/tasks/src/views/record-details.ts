@@ -1,13 +1,18 @@
 /** A proven record of any kind, in the form that a generic page shows. */
 
+import { ignoreDenial } from "@touchmark/client";
 import {
   describeEntry,
+  entityOfId,
   isAccessError,
   parseEntryKey,
   projectionKeyOf,
   shapeOfEntry,
 } from "@touchmark/client/text";
 import type { Json, Shape } from "@touchmark/core";
+import { fromJson, isRejection } from "@touchmark/core";
+import { type ShownState, shownState } from "../declarations/state-rule.ts";
+import { findStateRule } from "../domains.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 export interface RecordDetails {
@@ -36,10 +41,39 @@ export async function readRecordDetails(client: TaskClient, id: string): Promise
   });
 }
 
-/** A certificate or an audit has a verdict instead of a status. */
-export function statusOfRecord(record: unknown): string | undefined {
-  const { status, verdict, revokedBy }: Readonly<Record<string, unknown>> = Object(record);
-  return [status, revokedBy && "REVOKED", verdict].find((it) => typeof it === "string");
+/** The state of a record of any kind. Without `record`, it reads the record. Undefined if there is no state to show. */
+export async function readRecordState(
+  client: TaskClient,
+  id: string,
+  record?: unknown,
+): Promise<ShownState | undefined> {
+  const parsed = entityOfId(id);
+  const rule = parsed && (await findStateRule(parsed.entity));
+  if (parsed === undefined || rule === undefined) return undefined;
+
+  const value = record ?? (await client.get(parsed.entity, parsed.id).catch(ignoreDenial));
+  if (value === undefined) return undefined;
+  return (await rule.read?.(client, value)) ?? rule.of(value);
+}
+
+/** The state of a record of which only the status is known, such as a public part. */
+export async function stateOfStatus(id: string, status: unknown): Promise<ShownState | undefined> {
+  const entity = entityOfId(id)?.entity;
+  const rule = entity && (await findStateRule(entity));
+  const isKnown = rule !== undefined && typeof status === "string" && Object.hasOwn(rule.badges, status);
+  return isKnown ? shownState(rule.badges, status) : undefined;
+}
+
+export async function readStateOfDetails(
+  client: TaskClient,
+  id: string,
+  { json, isPublicPart }: RecordDetails,
+) {
+  if (isPublicPart) return await stateOfStatus(id, new Map(Object.entries(json ?? {})).get("status"));
+
+  const entity = entityOfId(id)?.entity;
+  const record = entity && fromJson(entity.value, json);
+  return await readRecordState(client, id, isRejection(record) ? undefined : record);
 }
 
 /** The record's shape without its status, digests, keys, counters and empty lists. */

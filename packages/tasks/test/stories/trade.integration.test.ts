@@ -367,7 +367,7 @@ taskStories("trade", {
     story.advance("21d");
     story.advance("1m");
     const shown = await story.run('order show "Wheel hub" --as cy');
-    expect(shown).toMatch(/not shipped in time.*to dispute +touchmark dispute create/s);
+    expect(shown).toMatch(/status +OVERDUE\n.*to dispute +touchmark dispute create/s);
     expect(shown).toMatch(/The maker \(mia\) can open a dispute.*The buyer pays nothing/s);
     expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
     expect(await story.failure('order ship "Wheel hub" --as mia')).toContain("You can open a dispute");
@@ -410,7 +410,7 @@ taskStories("trade", {
     story.advance("5d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
-    expect(await story.run("order list --as cy")).toMatch(/OVERDUE +receipt not confirmed/);
+    expect(await story.run("order list --as cy")).toMatch(/OVERDUE \(receipt not confirmed\)/);
     expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain(
       "Unless you open a dispute, you pay",
     );

@@ -24,8 +24,6 @@ export interface RecordKind {
   /** The tasks of these domains become buttons if they fit the record. */
   readonly tasksOf?: readonly DomainName[];
   readonly related?: readonly ListedEntity<Id<IdKind>>[];
-  /** Renames statuses where another page lists the record as related. */
-  readonly statusNames?: Readonly<Record<string, string>>;
   readonly hasPassport?: boolean;
   /** Where a party can reject the arbiter that was drawn for the record. */
   readonly casePage?: PageOfRecord;

@@ -31,7 +31,7 @@ export interface DashboardView {
 }
 
 const TRACE = ["Trace", (id: string) => `/trace/${id}`] as const;
-const DUE = { when: "due", urgency: "Overdue" };
+const DUE = { when: "due", hasState: true };
 const EXPIRES = { when: "expires", urgency: "Expires soon" };
 const SOON = `expiring within ${EXPIRY_NOTICE_DAYS} days`;
 
@@ -40,7 +40,7 @@ const ordersDue = listCard("Orders due", "ordersDue", {
   empty: "No accepted order is waiting.",
   links: { Orders: "/orders", "Purchase orders": "/purchase-orders" },
 });
-const ordersDueStat = countStat("Orders due", "ordersDue", "overdue");
+const ordersDueStat = countStat("Orders due", "ordersDue", "late or overdue");
 
 function ApplicationCount() {
   const load = useInbox(({ items, isComplete }) => {

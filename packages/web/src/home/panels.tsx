@@ -17,7 +17,7 @@ import { useState } from "preact/hooks";
 import { DAY_MS } from "../domains/payments/earnings-summary.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { recordPath } from "../records/record-link.tsx";
-import { RecordStatus } from "../records/record-status.tsx";
+import { RecordState, RecordStatus } from "../records/record-status.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -152,12 +152,14 @@ interface ListOptions {
   readonly links: Readonly<Record<string, string>>;
   /** The word before a row's time. */
   readonly when?: string;
-  /** The badge of an urgent row. */
+  /** A row shows its record's state, which can depend on the time. */
+  readonly hasState?: boolean;
+  /** A further badge of an urgent row. */
   readonly urgency?: string;
   readonly action?: readonly [label: string, href: (record: string) => string];
 }
 
-function Row({ row, when, urgency, action }: ListOptions & { readonly row: DashboardRow }) {
+function Row({ row, when, hasState, urgency, action }: ListOptions & { readonly row: DashboardRow }) {
   const { record, name, version, party, note, quantity, status, time, isUrgent } = row;
   const product = version && <DesignTitle version={version} />;
   const facts = [
@@ -176,9 +178,10 @@ function Row({ row, when, urgency, action }: ListOptions & { readonly row: Dashb
       <div>
         <div class="row">
           <a href={recordPath(record)}>{name ? <bdi>{name}</bdi> : (product ?? "Details")}</a>
-          {status && status !== "OPEN" && <RecordStatus status={status} />}
+          {hasState && <RecordState id={record} revision={`${isUrgent} ${quantity?.value}`} />}
+          {status && status !== "OPEN" && <RecordStatus id={record} status={status} />}
           <WarningBadges of={record} />
-          {isUrgent && <Badge tone="warning">{urgency}</Badge>}
+          {isUrgent && urgency && <Badge tone="warning">{urgency}</Badge>}
         </div>
         <p class="muted small">{facts.filter(Boolean).flatMap((it, at) => [at > 0 && " · ", it])}</p>
       </div>

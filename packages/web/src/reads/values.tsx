@@ -1,12 +1,14 @@
 /** Renders the values that a read or a list declares. */
 import { type Columns, columnsIn, type Value } from "@touchmark/tasks/internal/reads";
 import type { ComponentChildren } from "preact";
+import { useRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { parseId, recordHref } from "../records/ids.ts";
 import { DesignLink, DesignTitle, ParticipantLink, ParticipantName, UnitSerial } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { RecordTitle } from "../records/record-link.tsx";
 import { SuggestedLink } from "../tasks/suggestions.tsx";
-import { Badge } from "../ui/badge.tsx";
+import { StateBadge } from "../ui/badge.tsx";
 import { lines } from "../ui/details.tsx";
 import { PartnerText } from "../ui/partner-text.tsx";
 import { type Column, TwoLines } from "../ui/tables/table.tsx";
@@ -18,12 +20,26 @@ function referenceName(id: string, name: string | undefined): ComponentChildren 
   return id.startsWith("vers1") ? <DesignTitle version={parseId("vers", id)} /> : <RecordTitle id={id} />;
 }
 
+interface ReadStateProps {
+  readonly read: NonNullable<Extract<Value, { kind: "status" }>["read"]>;
+  /** The label that follows from the record alone. */
+  readonly known: string;
+}
+
+function ReadState({ read, known }: ReadStateProps) {
+  return <StateBadge state={valueOfLoad(useRead(read, [known]))} />;
+}
+
 function content(value: Value, hasLinks: boolean): ComponentChildren {
   switch (value.kind) {
     case "text":
       return <PartnerText text={value.shown} />;
     case "status":
-      return <Badge tone={value.badge[1]}>{value.badge[0]}</Badge>;
+      return value.read ? (
+        <ReadState read={value.read} known={value.badge[0]} />
+      ) : (
+        <StateBadge state={value} />
+      );
     case "money":
       return <Money amount={value.amount} currency={value.currency} />;
     case "time":

@@ -1,16 +1,17 @@
-import { Badge, type Tone } from "../ui/badge.tsx";
-import { humanize } from "../ui/text.ts";
+/** The badge of a record of any kind. Its kind's state rule gives the label. */
+import { readRecordState, stateOfStatus } from "@touchmark/tasks/internal/views";
+import { useRead } from "../account/reads.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { StateBadge } from "../ui/badge.tsx";
 
-const TONES: readonly (readonly [Tone, readonly string[]])[] = [
-  ["success", ["ACTIVE", "CURRENT", "IN_STOCK", "LIVE", "PASS", "PAID", "VALID", "VERIFIED"]],
-  ["info", ["APPLIED", "IN_TRANSIT", "OFFERED", "OPEN", "PENDING", "RUNNING"]],
-  ["warning", ["DISPUTED", "EXPIRED", "QUARANTINED", "SUSPENDED"]],
-  ["danger", ["BLOCKED", "DEFAULTED", "FAIL", "FAILED", "REVOKED", "STOLEN"]],
-];
+/** Reads the record, and reads it again when `revision` changes. */
+export function RecordState({ id, revision }: { readonly id: string; readonly revision: unknown }) {
+  const load = useRead((client) => readRecordState(client, id), [id, revision]);
+  return <StateBadge state={valueOfLoad(load)} />;
+}
 
-/** The status of a kind of record that has no badge of its own. */
-export function RecordStatus({ status }: { readonly status: string }) {
-  return (
-    <Badge tone={TONES.find(([, it]) => it.includes(status))?.[0] ?? "neutral"}>{humanize(status)}</Badge>
-  );
+/** For a row that has only the status of its record, or of a whole batch. */
+export function RecordStatus({ id, status }: { readonly id: string; readonly status: string }) {
+  const load = useLoad(() => stateOfStatus(id, status), [id, status]);
+  return <StateBadge state={valueOfLoad(load)} />;
 }

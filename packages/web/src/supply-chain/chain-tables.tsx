@@ -7,6 +7,7 @@ import type {
   SupplyChain,
 } from "@touchmark/tasks/internal/production";
 import { recordPath } from "../records/record-link.tsx";
+import { RecordStatus } from "../records/record-status.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Details, lines } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
@@ -82,7 +83,7 @@ function NodeDetails({ node }: { readonly node: ChainNode }) {
       items={[
         [humanize(node.kind), <NodeLink node={node} />],
         ["Product", node.product],
-        ["Status", status && humanize(status)],
+        ["Status", status && node.id && <RecordStatus id={node.id} status={status} />],
         ...quantities.map(([name, quantity]) => [humanize(name), totalText([{ quantity, unit }])] as const),
         ["Certificates", lines(certificates.map((it) => <a href={recordPath(it.id)}>{it.standard}</a>))],
         ["Warnings", lines(warnings.map((it) => <a href={recordPath(it.source)}>{describeWarning(it)}</a>))],

@@ -4,16 +4,16 @@ import { ignoreDenial } from "@touchmark/client";
 import { type Id, type IdKind, toJson } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeEvent, statusOfRecord } from "@touchmark/tasks/internal/views";
+import type { ShownState } from "@touchmark/tasks/internal/reads";
+import { describeEvent, readRecordState } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { declaredKind } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { cached } from "../records/cache.ts";
 import { NamedLink } from "../records/record-link.tsx";
-import { RecordStatus } from "../records/record-status.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
+import { StateBadge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
@@ -98,9 +98,9 @@ export function History({ id, merged }: { readonly id: string; readonly merged?:
 }
 
 /** Goods with a warning must not look usable. */
-function RelatedStatus({ id, status }: { readonly id: string; readonly status: string }) {
-  const badge = <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />;
-  const isUsable = status === "OPEN" || status === "LIVE";
+function RelatedStatus({ id, state }: { readonly id: string; readonly state: ShownState }) {
+  const badge = <StateBadge state={state} />;
+  const isUsable = !state.isException && (state.status === "OPEN" || state.status === "LIVE");
   return (
     <span>
       {!isUsable && badge}
@@ -109,20 +109,26 @@ function RelatedStatus({ id, status }: { readonly id: string; readonly status: s
   );
 }
 
+async function readRelated(client: TaskClient, of: string, entity: ListedEntity<Id<IdKind>>) {
+  const { items = [], next } =
+    (await client.api.list(entity, { of, limit: RELATED_MAX }).catch(ignoreDenial)) ?? {};
+  const rows = items.map(async ({ id: key, record }) => {
+    const id = `${toJson(entity.key, key)}`;
+    return { id, state: await readRecordState(client, id, record) };
+  });
+  return { rows: (await Promise.all(rows)).filter((it) => it.id !== of), next };
+}
+
 export function Related({ of, entity }: { readonly of: string; readonly entity: ListedEntity<Id<IdKind>> }) {
-  const load = useLiveRead(({ api }) => api.list(entity, { of, limit: RELATED_MAX }).catch(ignoreDenial));
-  const { items = [], next } = valueOfLoad(load) ?? {};
-  const rows = items
-    .map((it) => ({ id: `${toJson(entity.key, it.id)}`, status: statusOfRecord(it.record) }))
-    .filter((it) => it.id !== of);
+  const { rows = [], next } = valueOfLoad(useLiveRead((client) => readRelated(client, of, entity))) ?? {};
   if (rows.length === 0) return null;
   return (
     <Card title={`Related ${entity.path}`} description={next && "There are more than this page shows."}>
       <ShowMore items={rows} step={RELATED_SHOWN}>
-        {({ id, status }) => (
+        {({ id, state }) => (
           <p key={id} class="row-between small">
             <NamedLink id={id} />
-            {status && <RelatedStatus id={id} status={status} />}
+            {state && <RelatedStatus id={id} state={state} />}
           </p>
         )}
       </ShowMore>

@@ -4,6 +4,8 @@ import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/co
 import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import { catalog, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks/internal";
+import { findStateRule } from "@touchmark/tasks/internal/domains";
+import type { StateRule } from "@touchmark/tasks/internal/reads";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";
@@ -13,7 +15,7 @@ import { listPage } from "../lists/record-list.tsx";
 import { RowLink } from "../lists/row-link.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Value } from "../records/field-list.tsx";
-import { RecordStatus } from "../records/record-status.tsx";
+import { StateBadge } from "../ui/badge.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -22,13 +24,12 @@ import { DisabledPage } from "./disabled-page.tsx";
 
 type AnyColumn = Column<ListRow<IdKind, unknown>>;
 
-const STATUS: AnyColumn = {
-  header: "Status",
-  cell: (it) => it.status && <RecordStatus status={it.status} />,
-};
+function stateColumn(rule: StateRule): AnyColumn {
+  return { header: "Status", cell: (it) => <StateBadge state={rule.of(it.record)} /> };
+}
 
 /** A kind without a declaration has the columns of its `list` command. */
-function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
+function defaultPage(entity: ListedEntity<Id<IdKind>>, rule: StateRule | undefined): ComponentType {
   const kind = kindOf(entity);
   const { shape } = entity.value;
   const fields = shape.kind === "tuple" ? shape.fields : {};
@@ -50,6 +51,7 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
   return listPage({
     entity,
     title: capitalize(plural),
+    badges: rule?.badges ?? {},
     roles: { [EVERYONE]: "All", [ANY]: "Yours" },
     columns: [
       {
@@ -58,7 +60,7 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
           <RowLink id={idToText(kind, it.id)}>{it.name ?? it.title ?? shortId(kind, it.id)}</RowLink>
         ),
       },
-      ...("status" in fields ? [STATUS] : []),
+      ...(rule ? [stateColumn(rule)] : []),
       ...details,
     ],
     empty: { icon: ListX, title: `No ${plural} yet` },
@@ -70,7 +72,10 @@ async function loadPage(route: string): Promise<ComponentType | undefined> {
     (it): it is ListedEntity<Id<IdKind>> =>
       it.path === route && it.columns !== undefined && it.idKind !== undefined,
   );
-  return (await findDeclared((it) => it.lists, route)?.()) ?? (entity && defaultPage(entity));
+  return (
+    (await findDeclared((it) => it.lists, route)?.()) ??
+    (entity && defaultPage(entity, await findStateRule(entity)))
+  );
 }
 
 export function AnyListPage() {

@@ -8,8 +8,8 @@ import {
   keyFieldsOf,
   type RecordDetails,
   readRecordDetails,
+  readStateOfDetails,
   recordTitle,
-  statusOfRecord,
 } from "@touchmark/tasks/internal/views";
 import { Download, Waypoints } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -27,8 +27,8 @@ import { FieldList } from "../records/field-list.tsx";
 import { recordHref } from "../records/ids.ts";
 import { recordKindOf } from "../records/record-kind.ts";
 import { recordPath } from "../records/record-link.tsx";
-import { RecordStatus } from "../records/record-status.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
+import { StateBadge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -151,10 +151,11 @@ export function RecordPage() {
     if (record === undefined) return undefined;
 
     const declared = read ? await viewOfRead(client, await read(), id) : await describe?.(client, id, me);
-    return { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
+    const state = declared?.status === undefined ? await readStateOfDetails(client, id, record) : undefined;
+    return { record, declared, actions, state, name: declared?.name ?? (await recordTitle(client, id)) };
   });
 
-  const { record, declared, actions, name = noun } = valueOfLoad(load) ?? {};
+  const { record, declared, actions, state, name = noun } = valueOfLoad(load) ?? {};
   if (record === undefined) {
     return (
       <Page title={noun} back={back}>
@@ -171,8 +172,7 @@ export function RecordPage() {
   if (hasOwnPage && !isExplorer) return <Redirect to={recordHref(id)} />;
 
   const view: RecordView = { ...declared, ...(isExplorer && { history: undefined, frame: undefined }) };
-  const status = statusOfRecord(record.json);
-  const badge = view.status ?? (status && <RecordStatus status={status} />);
+  const badge = view.status ?? <StateBadge state={state} />;
   const columns = <Columns id={id} record={record} view={view} />;
   if (view.frame) return view.frame(columns);
 

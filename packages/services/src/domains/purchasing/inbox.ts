@@ -1,4 +1,6 @@
 /** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
+
+import { isPurchaseOverdue, linesToDespatch } from "@touchmark/api";
 import { addNanos, DAY, Duration, type Nanos } from "@touchmark/core";
 import {
   lots,
@@ -11,15 +13,12 @@ import {
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
-function* purchaseEntries(
-  ctx: InboxContext,
-  { buyer, supplier, status, proposal, lines }: PurchaseOrder,
-): Iterable<InboxEntry> {
+function* purchaseEntries(ctx: InboxContext, order: PurchaseOrder): Iterable<InboxEntry> {
+  const { buyer, supplier, status, proposal } = order;
   if (proposal !== undefined && !isMe(ctx, proposal.by)) {
     yield entry("purchase.agree", undefined, "The order stays as it is.");
   }
-  const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
-  const isLate = open.some((it) => it.dueAt < ctx.now);
+  const isLate = isPurchaseOverdue(order, ctx.now);
   // Orders with outside suppliers are often imported in bulk, and would fill the inbox.
   if (isLate && supplier !== undefined && isMe(ctx, buyer)) {
     yield entry("purchase.overdue", undefined, "The order stays open, and work that needs its goods waits.");
@@ -28,7 +27,7 @@ function* purchaseEntries(
   if (status === "PLACED" && proposal === undefined) {
     yield entry("purchase.confirm", undefined, "Nothing can be despatched.");
   }
-  if (status !== "CONFIRMED" || open.length === 0) return;
+  if (status !== "CONFIRMED" || linesToDespatch(order).length === 0) return;
   yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
 }
 

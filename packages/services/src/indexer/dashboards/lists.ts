@@ -5,6 +5,10 @@ import {
   type DashboardListName,
   type DashboardRow,
   EXPIRY_NOTICE_DAYS,
+  isOrderLate,
+  isPurchaseOverdue,
+  isShipmentOverdue,
+  linesToDespatch,
   type Metric,
 } from "@touchmark/api";
 import { DAY, equalBytes, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
@@ -129,17 +133,16 @@ function sumOf(all: readonly NonNullable<Fields["quantity"]>[]): Fields["quantit
 }
 
 /** The goods that have not been despatched, and their earliest date. Empty if there are none. */
-function outstanding({ state, now }: Present, { lines }: PurchaseOrder): readonly Fields[] {
-  const open = lines
+function outstanding({ state, now }: Present, order: PurchaseOrder): readonly Fields[] {
+  const open = linesToDespatch(order)
     .map((it) => ({ time: it.dueAt, version: it.version, value: it.quantity - it.inTransit - it.received }))
-    .filter((it) => it.value > 0)
     .sort(byTime);
   const [first] = open;
   if (first === undefined) return [];
   const isOnePart = open.every((it) => equalBytes(it.version, first.version));
   const unit = isOnePart ? unitOf(state, first.version) : undefined;
   const quantity = unit === undefined ? undefined : sumOf(open.map(({ value }) => ({ value, unit })));
-  return [{ time: first.time, isUrgent: first.time < now, quantity }];
+  return [{ time: first.time, isUrgent: isPurchaseOverdue(order, now), quantity }];
 }
 
 function unitOf(state: StateView, id: Id<"vers">): string | undefined {
@@ -170,12 +173,12 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
     const accepted = await list.own("ordr", orders, "maker", ["ACCEPTED", "MAKING", "READY"]);
     const confirmed = await list.own("pord", purchaseOrders, "supplier", ["CONFIRMED"]);
     return [
-      ...accepted.map(({ record, terms: { buyer, quantity, dueAt } }) => ({
-        record,
-        party: buyer,
-        quantity: { value: quantity, unit: "pcs" },
-        time: dueAt,
-        isUrgent: dueAt < list.source.now,
+      ...accepted.map((order) => ({
+        record: order.record,
+        party: order.terms.buyer,
+        quantity: { value: order.terms.quantity, unit: "pcs" },
+        time: order.terms.dueAt,
+        isUrgent: isOrderLate(order, list.source.now),
       })),
       ...confirmed.flatMap((it) =>
         outstanding(list.source, it).map((due) => ({ ...due, record: it.record, party: it.buyer })),
@@ -189,12 +192,12 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
   async arriving(list) {
     const sent = await list.own("ship", shipments, "receiver", ["IN_TRANSIT", "QUARANTINED"]);
     const ordered = await list.own("pord", purchaseOrders, "buyer", ["CONFIRMED"]);
-    const onTheWay = sent.map(({ record, sender, items, until }) => ({
-      record,
-      party: sender,
-      quantity: sumOf(items.map(({ quantity, unit }) => ({ value: quantity, unit }))),
-      time: until,
-      isUrgent: until < list.source.now,
+    const onTheWay = sent.map((shipment) => ({
+      record: shipment.record,
+      party: shipment.sender,
+      quantity: sumOf(shipment.items.map(({ quantity, unit }) => ({ value: quantity, unit }))),
+      time: shipment.until,
+      isUrgent: isShipmentOverdue(shipment, list.source.now),
     }));
     // PO-6: a supplier outside the network sends no shipment.
     const expected = ordered

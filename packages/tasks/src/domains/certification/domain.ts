@@ -28,6 +28,7 @@ export const certificationDomain: Domain = {
   prefixes: ["certification"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["standards", "accreditations", "programmes", "audits", "certificates"],
   records: {
     stnd: { isSearched: true },

@@ -1,22 +1,13 @@
 import { ignoreDenial } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { type Digest, type Id, idToText, toId } from "@touchmark/core";
-import {
-  accreditations,
-  audits,
-  type Certificate,
-  certificateStatusOf,
-  certificates,
-  fileDigests,
-  type Programme,
-  participants,
-  programmes,
-} from "@touchmark/state";
+import { audits, type Certificate, certificates, fileDigests, programmes } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
 import type { TaskClient } from "../../runtime/client.ts";
+import { CERTIFICATE_BADGES, readCertificateState, VERDICTS } from "./certificate-state.ts";
+import { auditState, certificateState, programmeState } from "./states.ts";
 
 const SUBJECT_KINDS = { version: "vers", kit: "kit", lot: "lot", unit: "unit", machine: "mach" } as const;
 
@@ -30,14 +21,6 @@ function findReport(client: TaskClient, registrant: Id<"acct">, digest: Digest) 
   return client.get(fileDigests, { registrant, digest }).catch(ignoreDenial);
 }
 
-const VERDICTS = { PASS: ["Passed", "success"], FAIL: ["Failed", "danger"] } as const;
-const CERTIFICATE_BADGES = {
-  VALID: ["Valid", "success"],
-  FLAGGED: ["Issuer lost its accreditation", "warning"],
-  EXPIRED: ["Expired", "warning"],
-  REVOKED: ["Revoked", "danger"],
-} as const;
-
 export const showCertificate = read({
   name: "certification.certificate.show",
   summary: "Show a certificate, with its status now",
@@ -45,22 +28,16 @@ export const showCertificate = read({
   input: { certificate: subjectField(certificates, "The certificate's id") },
   async load(client, { certificate: id }) {
     const record = await client.require(certificates, id);
-    const [accreditation, issuer, report] = await Promise.all([
-      client.require(accreditations, record.accreditation),
-      client.require(participants, record.issuer),
+    const [state, report] = await Promise.all([
+      readCertificateState(client, record),
       findReport(client, record.issuer, record.digest),
     ]);
-    const status = certificateStatusOf(record, accreditation, issuer, client.now());
-    return { id, record, status, subject: subjectText(record), report };
+    return { id, record, state, status: state.status, subject: subjectText(record), report };
   },
   isProven: true,
   output: (out) => ({
     ...out.record(certificates, (it) => it),
-    status: out.status(
-      CERTIFICATE_BADGES,
-      (it) => it.status,
-      (it) => (it.status === "VALID" && it.record.verdict === "FAIL" ? VERDICTS.FAIL : undefined),
-    ),
+    status: out.derivedState(CERTIFICATE_BADGES, (it) => it.state),
     result: out.text("Result", (it) => VERDICTS[it.record.verdict][0]),
     subject: out.anyReference("For", (it) => it.subject),
     standard: out.reference("Standard", "stnd", (it) => it.record.standard),
@@ -79,7 +56,7 @@ export const auditList = entityList(audits, {
   title: "Audits",
   columns: (out) => ({
     programme: out.reference("Programme", "prog", (it) => it.record.programme),
-    status: out.status(VERDICTS, (it) => it.record.verdict),
+    status: out.state(auditState, (it) => it.record),
     auditor: out.participant("Auditor", (it) => it.record.auditor).wide(),
     at: out.time("Date", (it) => it.record.at).wide(),
   }),
@@ -102,12 +79,6 @@ export const showAudit = read({
   }),
 });
 
-const LISTED_STATUSES = {
-  PASS: ["Pass", "success"],
-  FAIL: ["Fail", "danger"],
-  REVOKED: CERTIFICATE_BADGES.REVOKED,
-} as const;
-
 export const certificateList = entityList(certificates, {
   title: "Certificates",
   roles: { any: "All", issuer: "Issued by you", producer: "For your goods" },
@@ -116,21 +87,12 @@ export const certificateList = entityList(certificates, {
     name: out.reference("Certificate", "stnd", (it) => it.record.standard).only("web"),
     subject: out.anyReference("For", (it) => subjectText(it.record)).only("text"),
     result: out.text("Result", (it) => it.record.verdict).only("text"),
-    status: out.status(LISTED_STATUSES, ({ record }) => (record.revokedBy ? "REVOKED" : record.verdict)),
+    status: out.state(certificateState, (it) => it.record),
     issuer: out.participant("Issuer", (it) => it.record.issuer).wide(),
     issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
     expires: out.time("Expires", (it) => it.record.until).wide(),
   }),
 });
-
-const PROGRAMME_STATUSES: Badges<Programme["status"]> = {
-  APPLIED: ["Applied", "info"],
-  ACTIVE: ["Active", "success"],
-  SUSPENDED: ["Suspended", "warning"],
-  ENDED: ["Ended", "neutral"],
-  LAPSED: ["Lapsed", "neutral"],
-  REVOKED: ["Revoked", "danger"],
-};
 
 export const programmeList = entityList(programmes, {
   title: "Programmes",
@@ -139,7 +101,7 @@ export const programmeList = entityList(programmes, {
   columns: (out) => ({
     name: out.text("Programme", (it) => it.record.class),
     producer: out.participant("Producer", (it) => it.record.producer),
-    status: out.status(PROGRAMME_STATUSES, (it) => it.record.status),
+    status: out.state(programmeState, (it) => it.record),
     capacity: out.quantity("Capacity", ({ record }) => [record.capacity, record.unit]).wide(),
     end: out.time("Ends", (it) => it.record.to).wide(),
   }),

@@ -5,6 +5,7 @@ export const channelsDomain: Domain = {
   title: "Channels",
   prefixes: ["channel"],
   load: () => import("./index.ts"),
+  states: () => import("./states.ts"),
   entities: ["channels", "disclosures"],
   inbox: {
     "channel.anchor": { summary: "Anchor a channel to keep it open", commands: ["channel.show"] },

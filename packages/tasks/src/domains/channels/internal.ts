@@ -11,5 +11,6 @@ export { anchorInterval, planRelay } from "./relay-plan.ts";
 export * from "./relayer.ts";
 export { readChannelRequest, requireChannelName, verifyChannelRequest } from "./request.ts";
 export { SAFE_ROLES } from "./safe-settings.ts";
+export * from "./states.ts";
 export * from "./summary.ts";
 export * from "./transfers.ts";

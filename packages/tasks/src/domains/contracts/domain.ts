@@ -6,6 +6,7 @@ export const contractsDomain: Domain = {
   prefixes: ["trade", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["contracts"],
   records: { ctrt: { isSearched: true } },
   inbox: {

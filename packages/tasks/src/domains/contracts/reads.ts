@@ -1,11 +1,5 @@
-import {
-  CONTRACT_PERIODS_MAX,
-  type Contract,
-  contractStatements,
-  contracts,
-} from "@touchmark/state/contracts";
+import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state/contracts";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { limitField, subjectField } from "../../declarations/read-fields.ts";
@@ -18,17 +12,7 @@ import {
   STATEMENTS_PAGE,
 } from "./contract-page.ts";
 import { resolveContract } from "./contracts.ts";
-
-const STATUSES: Badges<Contract["status"]> = {
-  OFFERED: ["Offered", "warning"],
-  ACTIVE: ["Active", "success"],
-  SUSPENDED: ["Suspended", "danger"],
-  ENDED: ["Awaiting return", "warning"],
-  RETURNED: ["Returned", "info"],
-  DISPUTED: ["Disputed", "danger"],
-  CLOSED: ["Closed", "neutral"],
-  CANCELLED: ["Cancelled", "neutral"],
-};
+import { contractState } from "./states.ts";
 
 export const STATEMENT_COLUMNS = tableColumns<NumberedStatement>((out) => {
   const money = out.moneyIn((it) => it.terms.currency);
@@ -85,7 +69,7 @@ export const showContract = read({
     return {
       warnings: out.warnings((it) => it.warnings, "danger"),
       ...out.record(contracts, ({ id, contract }) => ({ id, record: contract })),
-      status: out.status(STATUSES, (it) => it.status),
+      status: out.state(contractState, (it) => it),
       unit: out.reference("Unit", "unit", (it) => it.terms.unit),
       design: out.reference("Design", "vers", (it) => it.version).only("web", "json"),
       provider: out.participant("Provider", (it) => it.terms.provider),
@@ -143,7 +127,7 @@ export const contractList = entityList(contracts, {
     const money = out.moneyIn((it) => it.record.terms.currency);
     return {
       unit: out.reference("Unit", "unit", (it) => it.record.terms.unit),
-      status: out.status(STATUSES, (it) => it.record.status),
+      status: out.state(contractState, (it) => it.record),
       provider: out.participant("Provider", (it) => it.record.terms.provider).wide(),
       customer: out.participant("Customer", (it) => it.record.terms.customer).wide(),
       periods: out

@@ -6,6 +6,7 @@ export const designsDomain: Domain = {
   prefixes: ["design", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["designs", "kits", "licences"],
   events: { "design.retired": "Retired" },
   inbox: {

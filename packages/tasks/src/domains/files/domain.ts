@@ -6,6 +6,7 @@ export const filesDomain: Domain = {
   prefixes: ["file", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["files", "requests"],
   inbox: {
     "file.check": { summary: "Challenge a file that you paid for, if it is unusable", risk: "work" },

@@ -1,14 +1,6 @@
 import { formatSize } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import {
-  type AccessReason,
-  contentDigestOf,
-  type FileRecord,
-  type FileRequest,
-  fileDigests,
-  files,
-} from "@touchmark/state";
-import type { Badges } from "../../declarations/output.ts";
+import { type AccessReason, contentDigestOf, fileDigests, files } from "@touchmark/state";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { field } from "../../fields/field.ts";
@@ -18,6 +10,7 @@ import { resolveFile } from "../../shared/files/file-names.ts";
 import { readFileDetails } from "./file-details.ts";
 import { FILE_HINT, kitField } from "./file-field.ts";
 import { fileAccessLog, type LoggedRequest } from "./manage-file.ts";
+import { fileRequestState, fileState } from "./states.ts";
 
 const FILE_INPUT = {
   file: field
@@ -28,11 +21,6 @@ const FILE_INPUT = {
     })
     .positional(),
   kit: kitField,
-};
-
-const STATUSES: Badges<FileRecord["status"]> = {
-  LIVE: ["Public", "neutral"],
-  REMOVED: ["Removed", "danger"],
 };
 
 export const showFile = read({
@@ -47,11 +35,7 @@ export const showFile = read({
     record.status === "LIVE" ? [suggest("file.download", idToText("file", id))] : [],
   output: (out) => ({
     ...out.record(files, (it) => it),
-    status: out.status(
-      STATUSES,
-      (it) => it.record.status,
-      ({ record: it }) => (it.status === "LIVE" && it.plainDigest ? ["Encrypted", "info"] : undefined),
-    ),
+    status: out.state(fileState, (it) => it.record),
     owner: out.participant("Owner", (it) => it.owner),
     belongsTo: out
       .anyReference("Belongs to", ({ record: { attachedTo: it } }) =>
@@ -103,17 +87,6 @@ const REASONS: Readonly<Record<AccessReason["kind"], string>> = {
   challenge: "To rule on a challenge",
 };
 
-const REQUEST_STATUSES: Badges<FileRequest["status"]> = {
-  OPEN: ["Open", "neutral"],
-  EXPIRED: ["Expired", "neutral"],
-  WAITING: ["Waiting for the owner", "warning"],
-  RELEASED: ["Key released", "success"],
-  PENDING: ["Open to challenge", "info"],
-  CHALLENGED: ["Challenged", "warning"],
-  CONFIRMED: ["Confirmed", "success"],
-  REFUNDED: ["Refunded", "danger"],
-};
-
 interface LogEntry extends LoggedRequest {
   /** The file in which a challenger states what is wrong. Only its readers can look it up. */
   readonly statement: Id<"file"> | undefined;
@@ -128,7 +101,7 @@ export const FILE_LOG_COLUMNS = tableColumns<LogEntry>((out) => ({
   fee: out
     .moneyIn((it) => it.record.fee?.currency ?? "")("Fee", (it) => it.record.fee?.amount)
     .optional(),
-  status: out.status(REQUEST_STATUSES, (it) => it.record.status),
+  status: out.state(fileRequestState, (it) => it.record),
   request: out.reference("Request", "freq", (it) => it.id).only("text", "csv", "json"),
   statement: out
     .reference("Statement", "file", (it) => it.statement)

@@ -6,6 +6,7 @@ export const financeDomain: Domain = {
   prefixes: ["finance"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["advances"],
   inbox: {
     "receivable.accept": {

@@ -1,2 +1,3 @@
 export * from "./index.ts";
 export * from "./reads.ts";
+export * from "./states.ts";

@@ -1,14 +1,6 @@
-import { type Advance, advances } from "@touchmark/state";
+import { advances } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
-
-export const ADVANCE_STATUSES: Badges<Advance["status"]> = {
-  REQUESTED: ["Requested", "warning"],
-  FUNDED: ["Funded", "info"],
-  REPAID: ["Repaid", "success"],
-  INVOICED: ["Shortfall invoiced", "warning"],
-  CANCELLED: ["Cancelled", "neutral"],
-};
+import { advanceState } from "./states.ts";
 
 export const advanceList = entityList(advances, {
   title: "Advances",
@@ -17,7 +9,7 @@ export const advanceList = entityList(advances, {
     const money = out.moneyIn((it) => it.record.currency);
     return {
       design: out.reference("Order", "vers", (it) => it.record.version).only("web"),
-      status: out.status(ADVANCE_STATUSES, (it) => it.record.status),
+      status: out.state(advanceState, (it) => it.record),
       maker: out.participant("Maker", (it) => it.record.maker).wide(),
       financier: out.participant("Financier", (it) => it.record.financier).wide(),
       amount: money("Amount", (it) => it.record.amount).wide(),

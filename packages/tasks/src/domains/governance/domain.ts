@@ -6,6 +6,7 @@ export const governanceDomain: Domain = {
   prefixes: ["governance"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["proposals"],
   events: { "proposal.voted": "Vote cast" },
   inbox: {

@@ -26,5 +26,5 @@ export {
   tallyProposal,
   waitForProposal,
 } from "./proposals.ts";
-export { PROPOSAL_STATUSES } from "./reads.ts";
+export * from "./states.ts";
 export * from "./votes.ts";

@@ -9,7 +9,6 @@ import {
   SINGLETON_KEY,
   upgradeOf,
 } from "@touchmark/state";
-import type { Badges } from "../../declarations/output.ts";
 import type { ResultKinds } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { PERIOD_FIELDS, statusField, subjectField } from "../../declarations/read-fields.ts";
@@ -30,15 +29,7 @@ import {
   tallyProposal,
   waitForProposal,
 } from "./proposals.ts";
-
-export const PROPOSAL_STATUSES: Badges<Proposal["status"]> = {
-  OPEN: ["Voting", "info"],
-  PASSED: ["Passed", "warning"],
-  EXECUTED: ["Carried out", "success"],
-  REJECTED: ["Rejected", "neutral"],
-  VETOED: ["Vetoed", "danger"],
-  FAILED: ["Failed", "danger"],
-};
+import { proposalState } from "./states.ts";
 
 /** N-375: shown until the upgrade starts, or is cancelled or replaced. */
 async function readActivation(client: TaskClient, record: Proposal) {
@@ -98,7 +89,7 @@ export const showProposal = read({
       proposal: out.text("Proposal", (it) => idToText("prop", it.id)).only("text", "json"),
       record: out.raw(proposals.value, (it) => it.record),
       action: out.text("Action", (it) => it.effect).only("text", "json"),
-      status: out.status(PROPOSAL_STATUSES, (it) => it.record.status),
+      status: out.state(proposalState, (it) => it.record),
       fileEffect: out.text("Effect on files", (it) => it.custody),
       votes: out
         .text("Votes", ({ tally }) => `${tally.inFavour.length} in favour, ${tally.needed} needed`)
@@ -145,7 +136,7 @@ export const showProposals = read({
   name: "governance.proposal.list",
   summary: "List proposals, newest first",
   examples: ["--as operator-0"],
-  input: { status: statusField(Object.keys(PROPOSAL_STATUSES)), ...PERIOD_FIELDS },
+  input: { status: statusField(Object.keys(proposalState.badges)), ...PERIOD_FIELDS },
   async load(client, { status, ...period }) {
     const rows: (Found<"prop", Proposal> & { readonly action: string })[] = [];
     for (const proposal of await listProposals(client)) {
@@ -167,7 +158,7 @@ export const showProposals = read({
       (row) => ({
         id: row.text("Id", (it) => idToText("prop", it.id)),
         record: row.raw(proposals.value, (it) => it.record),
-        status: row.status(PROPOSAL_STATUSES, (it) => it.record.status),
+        status: row.state(proposalState, (it) => it.record),
         openedAt: row.time("Opened", (it) => it.record.openedAt),
         action: row.text("Action", (it) => it.action),
       }),
@@ -277,6 +268,6 @@ export function proposalOutput<T extends { readonly report: Awaited<ReturnType<t
   return {
     ...out.from((it) => it.report.shown, outputs),
     proposal: out.id("Proposal", "prop", (it) => it.report.shown.id),
-    status: out.status(PROPOSAL_STATUSES, (it) => it.report.shown.record.status),
+    status: out.state(proposalState, (it) => it.report.shown.record),
   };
 }

@@ -6,6 +6,7 @@ export const identityDomain: Domain = {
   prefixes: ["participant"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["participants", "sessions", "credentials", "approvals"],
   records: { acct: { isSearched: true } },
   inbox: {

@@ -20,3 +20,4 @@ export * from "./server-appointment.ts";
 export * from "./sign-on-api.ts";
 export * from "./sign-up.ts";
 export * from "./staff.ts";
+export * from "./states.ts";

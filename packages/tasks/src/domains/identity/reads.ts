@@ -5,7 +5,6 @@ import {
   type ApprovalRequest,
   approvalRequests,
   delegations,
-  type Participant,
   participants,
   QUOTA_PERIOD,
   spentBy,
@@ -28,6 +27,7 @@ import { type LedgerLimits, readLedgerLimits } from "./ledger-limits.ts";
 import { describeScope } from "./scopes.ts";
 import { limitText } from "./staff.ts";
 import { grantText } from "./staff-grants.ts";
+import { approvalState, participantState } from "./states.ts";
 
 const STAFF_DEFAULT = 100;
 const STAFF_MAX = 100_000;
@@ -249,12 +249,6 @@ export const showApprovals = read({
   }),
 });
 
-const REQUEST_STATUSES: Badges<ApprovalRequest["status"]> = {
-  PENDING: ["Pending", "warning"],
-  APPROVED: ["Approved", "success"],
-  REJECTED: ["Rejected", "neutral"],
-};
-
 export const showApproval = read({
   name: "participant.approval.show",
   summary: "Show a staff member's request as its approver sees it",
@@ -269,7 +263,7 @@ export const showApproval = read({
   isProven: true,
   output: (out) => ({
     ...out.record(approvalRequests, (it) => it),
-    status: out.status(REQUEST_STATUSES, (it) => it.record.status),
+    status: out.state(approvalState, (it) => it.record),
     until: out.time("Expires", (it) => it.record.until),
     decidedBy: out.participant("Decided by", (it) => it.record.decision?.by),
     request: out.summaries((it) => [it.summary]),
@@ -330,15 +324,6 @@ export const showApplications = read({
   }),
 });
 
-export const PARTICIPANT_BADGES: Badges<Participant["status"]> = {
-  UNVERIFIED: ["Unverified", "warning"],
-  VERIFIED: ["Verified", "success"],
-  ADMITTED: ["Customer", "success"],
-  SUSPENDED: ["Suspended", "danger"],
-  CLOSED: ["Closed", "neutral"],
-  FUND: ["Fund", "info"],
-};
-
 export const participantList = entityList(participants, {
   title: "Participants",
   roles: { everyone: "All" },
@@ -346,6 +331,6 @@ export const participantList = entityList(participants, {
     name: out.text("Name", (it) => participantLabel(it.id, it.record)),
     country: out.text("Country", (it) => it.record.country).wide(),
     roles: out.texts("Roles", ({ record }) => record.roles.map((it) => it.role)).wide(),
-    status: out.status(PARTICIPANT_BADGES, (it) => it.record.status).wide(),
+    status: out.state(participantState, (it) => it.record).wide(),
   }),
 });

@@ -6,6 +6,7 @@ export const invoicesDomain: Domain = {
   prefixes: ["finance", "order"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["invoices", "receivables"],
   records: { inv: { titlePrefix: "Invoice for", isSearched: true } },
   inbox: {

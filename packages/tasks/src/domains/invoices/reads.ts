@@ -9,7 +9,6 @@ import {
   receivables,
 } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
@@ -20,13 +19,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { formatDeadline } from "../../runtime/summary.ts";
 import { describeCredit, describeLateInterest } from "../../shared/trade/payment-text.ts";
 import { isOwed } from "./invoices.ts";
-
-export const INVOICE_STATUSES: Badges<Invoice["status"] | Receivable["status"]> = {
-  OPEN: ["Open", "info"],
-  DEFAULTED: ["In default", "danger"],
-  PAID: ["Paid", "success"],
-  WAIVED: ["Waived", "neutral"],
-};
+import { invoiceState, receivableState } from "./states.ts";
 
 const ORIGINS: Readonly<Record<Invoice["origin"], string>> = {
   order: "The invoice is the maker's share of a settled order, and can no longer be disputed.",
@@ -106,7 +99,7 @@ export const RECEIVABLE_COLUMNS = tableColumns<
     holder: out.participant("Holder", (it) => it.record.holder),
     amount: money("Face value", (it) => it.record.amount),
     paid: money("Paid", (it) => it.record.paid),
-    status: out.status(INVOICE_STATUSES, (it) => it.record.status),
+    status: out.state(receivableState, (it) => it.record),
     currency: out.currency((it) => it.record.currency),
     notes: out.texts("Notes", (it) => it.notes).optional(),
   };
@@ -130,7 +123,7 @@ export const showInvoice = read({
     const money = out.moneyIn((it) => it.invoice.currency);
     return {
       ...out.record(invoices, ({ id, invoice }) => ({ id, record: invoice })),
-      status: out.status(INVOICE_STATUSES, (it) => it.invoice.status),
+      status: out.state(invoiceState, (it) => it.invoice),
       title: out.text("For", (it) => it.title).only("text", "json"),
       order: out.anyReference("Order", (it) => invoicedOrderText(it.invoice)),
       debtor: out.participant("Debtor", (it) => it.invoice.debtor),
@@ -163,7 +156,7 @@ export const invoiceList = entityList(invoices, {
   roles: { any: "All", debtor: "To pay", creditor: "Issued by you" },
   columns: (out) => ({
     design: out.reference("Invoice", "vers", (it) => it.record.version).only("web"),
-    status: out.status(INVOICE_STATUSES, (it) => it.record.status),
+    status: out.state(invoiceState, (it) => it.record),
     debtor: out.participant("Debtor", (it) => it.record.debtor).wide(),
     creditor: out.participant("Creditor", (it) => it.record.creditor).wide(),
     issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
@@ -183,7 +176,7 @@ export const receivableList = entityList(receivables, {
   },
   columns: (out) => ({
     invoice: out.reference("Invoice", "inv", (it) => it.record.invoice),
-    status: out.status(INVOICE_STATUSES, (it) => it.record.status),
+    status: out.state(receivableState, (it) => it.record),
     holder: out.participant("Holder", (it) => it.record.holder).only("text"),
     amount: out.price("Amount", (it) => it.record),
     unpaid: out

@@ -6,6 +6,7 @@ export const partsDomain: Domain = {
   prefixes: ["part"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["versions"],
   records: { vers: { isSearched: true } },
 };

@@ -3,3 +3,4 @@ export * from "./bill-approval.ts";
 export * from "./index.ts";
 export * from "./part-page.ts";
 export * from "./registration.ts";
+export * from "./states.ts";

@@ -1,6 +1,5 @@
 import { formatUnit, partLabel, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import type { Badges } from "../../declarations/output.ts";
 import { read } from "../../declarations/read.ts";
 import { PERIOD_FIELDS, pageFields, statusField } from "../../declarations/read-fields.ts";
 import { field } from "../../fields/field.ts";
@@ -10,11 +9,12 @@ import { warningLines } from "../../records/warnings.ts";
 import { confidentialValues } from "../../shared/files/confidential.ts";
 import { describeBill } from "./bill.ts";
 import { readPartPage } from "./part-page.ts";
+import { versionState } from "./states.ts";
 import { readPartUsage, usageOutputs } from "./usage.ts";
 
 const ROWS = { default: 100, max: 1_000_000 };
 const HIDDEN_NAME = "(hidden)";
-const STATUSES: Badges<"LIVE" | "RETIRED"> = { LIVE: ["Live", "success"], RETIRED: ["Retired", "neutral"] };
+const STATUSES = { LIVE: versionState.badges.LIVE, RETIRED: versionState.badges.RETIRED };
 
 const PART = field
   .parsed<Id<"vers">>("Part", "NUMBER, NUMBER@REVISION, COMPANY/NUMBER or an id", {
@@ -89,7 +89,7 @@ export const showPart = read({
       .only("text", "json"),
     owner: out.participant("Owner", (it) => it.owner),
     unit: out.text("Unit", (it) => formatUnit(it.part.unit)),
-    status: out.status(STATUSES, (it) => (it.version.status === "RETIRED" ? "RETIRED" : "LIVE")),
+    status: out.derivedState(STATUSES, (it) => versionState.of(it.version)),
     newest: out.reference(
       "Newest revision",
       "vers",

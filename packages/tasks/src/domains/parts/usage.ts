@@ -1,29 +1,51 @@
 /** The caller's stock, open orders and bills for a part, as the node's index reports them. */
 import { getPartUsage, type PartUsage } from "@touchmark/api";
-import { quantityText } from "@touchmark/client/text";
+import { ignoreDenial } from "@touchmark/client";
+import { entityOfId, quantityText } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import type { Badges } from "../../declarations/output.ts";
+import { type IdKind, must, toId } from "@touchmark/core";
+import { type Entity, orders, purchaseOrders } from "@touchmark/state";
 import { type OutputKinds, tableColumns } from "../../declarations/output-kinds.ts";
+import type { ShownState, StateRule } from "../../declarations/state-rule.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
+import { purchaseState } from "../../shared/purchasing/purchase-state.ts";
+import { orderState } from "../../shared/trade/order-state.ts";
+
+/** The states of the orders and purchase orders, by id. An order that the caller may not read has none. */
+async function readOrderStates(client: TaskClient, lines: NonNullable<PartUsage["orders"]>) {
+  const ids = [...new Set(lines.map((it) => it.order))];
+  const states = new Map<string, ShownState>();
+
+  async function read<Kind extends IdKind, V>(kind: Kind, entity: Entity<Id<Kind>, V>, rule: StateRule<V>) {
+    const wanted = ids.filter((it) => it.startsWith(`${kind}1`));
+    const keys = wanted.map((it) => toId(kind, must(entityOfId(it), "an order's id").id));
+    const records = await client.getMany(entity, keys).catch(ignoreDenial);
+    for (const [at, id] of wanted.entries()) {
+      const record = records?.[at];
+      if (record !== undefined) states.set(id, rule.of(record));
+    }
+  }
+
+  await Promise.all([read("pord", purchaseOrders, purchaseState), read("ordr", orders, orderState)]);
+  return states;
+}
 
 export async function readPartUsage(client: TaskClient, part: Id<"vers">) {
   const usage = await client.api.call(getPartUsage, { id: await client.me(), part, signal: client.signal });
   const partners = usage.orders?.some((it) => it.outsidePartner) ? await PartnerList.read(client) : undefined;
-  const orders = usage.orders?.map((it) => ({
+  const states = await readOrderStates(client, usage.orders ?? []);
+  const lines = usage.orders?.map((it) => ({
     ...it,
     partner: it.outsidePartner ? partners?.describe(it.outsidePartner) : it.partner,
-    isOverdue: it.dueAt < client.now(),
+    state: states.get(it.order),
   }));
-  return { ...usage, orders, isLocked: partners?.isLocked === true };
+  return { ...usage, orders: lines, isLocked: partners?.isLocked === true };
 }
 type Usage = Awaited<ReturnType<typeof readPartUsage>>;
 type StockRow = NonNullable<PartUsage["stock"]>[number];
 
-const ORDER_STATUSES: Badges<"PLACED" | "CONFIRMED"> = {
-  PLACED: ["Not confirmed", "warning"],
-  CONFIRMED: ["Confirmed", "info"],
-};
+const { PLACED, CONFIRMED } = purchaseState.badges;
 const INCOMPLETE =
   "The part has more lots, orders or bills than one request reads, so some are missing here.";
 
@@ -65,12 +87,12 @@ const ORDER_COLUMNS = tableColumns<NonNullable<Usage["orders"]>[number]>((row) =
   outstanding: row.quantity("Open", (it) => [it.open, it.unit]),
   dueAt: row.time("Due", (it) => it.dueAt).wide(),
   status: row
-    .status(
-      ORDER_STATUSES,
-      (it) => (it.isConfirmed ? "CONFIRMED" : "PLACED"),
-      (it) => (it.isConfirmed && it.isOverdue ? ["Overdue", "danger"] : undefined),
-    )
-    .wide(),
+    .status({ PLACED, CONFIRMED }, (it) => (it.isConfirmed ? "CONFIRMED" : "PLACED"))
+    .only("csv", "json"),
+  state: row
+    .derivedState({}, (it) => it.state)
+    .wide()
+    .only("text", "web"),
 }));
 
 const USE_COLUMNS = tableColumns<NonNullable<Usage["usedIn"]>[number]>((row) => ({

@@ -25,6 +25,7 @@ export const productionDomain: Domain = {
   prefixes: ["production", "unit"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["machines", "lots", "jobs"],
   records: {
     mach: { isSearched: true },

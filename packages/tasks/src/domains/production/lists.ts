@@ -1,16 +1,17 @@
 import type { Warning } from "@touchmark/api";
 import type { Nanos } from "@touchmark/core";
-import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
+import { jobs, type Lot, lots, machines } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import type { Badges } from "../../declarations/output.ts";
+import { type ShownState, shownState, stateRule, statusRule } from "../../declarations/state-rule.ts";
 import { WARNING_LABELS } from "../../records/warnings.ts";
 
-export const JOB_STATUSES: Badges<Job["status"]> = {
+export const jobState = statusRule(jobs, {
   OPEN: ["Not started", "warning"],
   RUNNING: ["Running", "info"],
   COMPLETED: ["Completed", "success"],
   ABORTED: ["Aborted", "neutral"],
-};
+});
 
 export const jobList = entityList(jobs, {
   title: "Jobs",
@@ -28,16 +29,16 @@ export const jobList = entityList(jobs, {
       .only("web"),
     due: out.time("Due", (it) => it.record.dueBy).wide(),
     status: out
-      .status(JOB_STATUSES, (it) => it.record.status)
+      .state(jobState, (it) => it.record)
       .note(({ record }) => `${record.made} of ${record.quantity} made`),
   }),
 });
 
-const MACHINE_STATUSES: Badges<Machine["status"]> = {
+export const machineState = statusRule(machines, {
   ACTIVE: ["Active", "success"],
   SUSPENDED: ["Suspended", "warning"],
   RETIRED: ["Retired", "warning"],
-};
+});
 
 export const machineList = entityList(machines, {
   title: "Machines",
@@ -59,7 +60,7 @@ export const machineList = entityList(machines, {
       )
       .wide(),
     region: out.text("Region", (it) => it.record.region).wide(),
-    status: out.status(MACHINE_STATUSES, (it) => it.record.status),
+    status: out.state(machineState, (it) => it.record),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
   }),
 });
@@ -77,6 +78,17 @@ export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
 export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
   return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
 }
+
+function isExpired({ bestBefore }: Pick<Lot, "bestBefore">, now: Nanos): boolean {
+  return bestBefore !== undefined && bestBefore <= now;
+}
+
+export const lotState = stateRule(lots, {
+  badges: LOT_STATUSES,
+  status: shownLotStatus,
+  exception: (lot, now) =>
+    lot.status === "OPEN" && isExpired(lot, now) ? ["Expired", "warning"] : undefined,
+});
 
 export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;
 
@@ -97,14 +109,21 @@ export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved
   return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
 }
 
+/** The state of a batch's lots together. One expired lot makes the stock expired. */
+export function batchState(stock: readonly Lot[]): ShownState {
+  const { status } = totalsOf(stock);
+  const exception = stock.map(lotState.of).find((it) => it.status === status && it.isException);
+  return exception ?? shownState(BATCH_STATUSES, status);
+}
+
 /** Why a lot may be unfit for use whatever its status, such as "Recalled". */
 export function lotCaution(
-  { bestBefore }: Pick<Lot, "bestBefore">,
+  lot: Pick<Lot, "bestBefore">,
   warnings: readonly Warning[],
   now: Nanos,
 ): string | undefined {
   const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
-  if (bestBefore !== undefined && bestBefore <= now) labels.add("Expired");
+  if (isExpired(lot, now)) labels.add("Expired");
   return [...labels].join(", ") || undefined;
 }
 
@@ -124,7 +143,7 @@ export const lotList = entityList(lots, {
   columns: (out) => ({
     name: out.text("Lot", (it) => it.record.class),
     quantity: out.quantity("Quantity", ({ record }) => [record.left, record.unit]),
-    status: out.status(LOT_STATUSES, (it) => shownLotStatus(it.record)),
+    status: out.state(lotState, (it) => it.record),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
     origin: out
       .text("Origin", (it) => it.record.programme && "Certified programme")

@@ -14,7 +14,7 @@ import { describeWarning, readWarnings } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
-import { BATCH_STATUSES, LOT_STATUSES, lotCaution, shownLotStatus, totalsOf } from "./lists.ts";
+import { BATCH_STATUSES, lotCaution, lotState, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
 import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
@@ -239,7 +239,7 @@ export const showLot = read({
               (it) => shortId("lot", it.id),
             ),
             quantity: row.quantity("Quantity", ({ record }) => [record.left, record.unit]),
-            status: row.status(LOT_STATUSES, (it) => it.record.status),
+            status: row.state(lotState, (it) => it.record),
             registeredAt: row.time("Since", (it) => it.record.registeredAt).wide(),
           }),
         )

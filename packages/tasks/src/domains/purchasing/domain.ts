@@ -55,6 +55,7 @@ export const purchasingDomain: Domain = {
     ...(await import("./delivery-reads.ts")),
     ...(await import("./shipment-list.ts")),
   }),
+  states: () => import("./states.ts"),
   entities: ["purchases", "shipments", "credits"],
   records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
   eventTitle: async (client, event, of) =>

@@ -2,17 +2,16 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   creditNotes,
   isPurchaseOpen,
-  type PurchaseOrder,
   purchaseOrders,
   type Shipment,
   settledAmount,
   shipments,
 } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badge, Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
+import { type ShownState, shownState } from "../../declarations/state-rule.ts";
 import { field } from "../../fields/field.ts";
 import { resolvePreferred } from "../../records/names.ts";
 import { findOutsideDelivery } from "../../records/production-names.ts";
@@ -25,7 +24,6 @@ import { describeContent } from "./packing.ts";
 import { describeTotals, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
 import { describeReturn, listRelatedShipments } from "./purchase-returns.ts";
 import {
-  differenceBadge,
   findShipment,
   hasDifferences,
   itemRows,
@@ -33,16 +31,10 @@ import {
   readShipmentPage,
   SHIPMENT_STATUSES,
   type ShipmentPage,
+  shipmentState,
 } from "./shipment-page.ts";
 import { ssccIn } from "./sscc.ts";
-
-const PURCHASE_STATUSES: Badges<PurchaseOrder["status"]> = {
-  PLACED: ["Not confirmed", "warning"],
-  CONFIRMED: ["Confirmed", "info"],
-  COMPLETED: ["Completed", "success"],
-  CLOSED: ["Closed", "neutral"],
-  CANCELLED: ["Cancelled", "neutral"],
-};
+import { purchaseState } from "./states.ts";
 
 const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   line: out.integer("Line", (it) => it.line).wide(),
@@ -115,7 +107,7 @@ export const showPurchase = read({
   output: (out) => ({
     ...out.record(purchaseOrders, ({ id, order }) => ({ id, record: order })),
     reference: out.text("Reference", (it) => it.order.reference).only("text"),
-    status: out.status(PURCHASE_STATUSES, (it) => it.order.status),
+    status: out.state(purchaseState, (it) => it.order),
     buyer: out.participant("Buyer", (it) => it.order.buyer),
     supplier: out.participant("Supplier", (it) => it.order.supplier ?? it.supplier),
     total: out
@@ -247,10 +239,9 @@ function itemsOf({ shipment, packing, outside }: ShownShipment): readonly ItemRo
   }));
 }
 
-function scrapBadge({ status, items }: DeliveryPage): Badge | undefined {
-  return status !== "SCRAPPED" && items.some((it) => it.scrapped > 0)
-    ? ["Partly scrapped", "warning"]
-    : undefined;
+function deliveryState({ status, items }: DeliveryPage): ShownState {
+  const isPartlyScrapped = status !== "SCRAPPED" && items.some((it) => it.scrapped > 0);
+  return shownState(SHIPMENT_STATUSES, status, isPartlyScrapped ? ["Partly scrapped", "warning"] : undefined);
 }
 
 export const showShipment = read({
@@ -275,10 +266,8 @@ export const showShipment = read({
     reference: out
       .text("Reference", (it) => (it.shipment ?? it.outside?.note)?.reference)
       .only("text", "json"),
-    status: out.status(
-      SHIPMENT_STATUSES,
-      (it) => (it.outside ?? it.shipment)?.status,
-      (it) => (it.shipment ? differenceBadge(it.shipment) : it.outside && scrapBadge(it.outside)),
+    status: out.derivedState(SHIPMENT_STATUSES, ({ shipment, outside }) =>
+      shipment ? shipmentState.of(shipment) : outside && deliveryState(outside),
     ),
     sender: out.participant("Sender", (it) => (it.shipment ?? it.outside?.note)?.sender),
     receiver: out.participant("Receiver", (it) => (it.shipment ?? it.outside)?.receiver),
@@ -422,7 +411,7 @@ export const purchaseList = entityList(purchaseOrders, {
   roles: { any: "All", buyer: "Buying", supplier: "Supplying" },
   columns: (out) => ({
     reference: out.text("Order", (it) => it.record.reference),
-    status: out.status(PURCHASE_STATUSES, (it) => it.record.status),
+    status: out.state(purchaseState, (it) => it.record),
     buyer: out.participant("Buyer", (it) => it.record.buyer).wide(),
     supplier: out.participant("Supplier", ({ record: it }) => it.supplier ?? "Outside the network"),
     placed: out.time("Placed", (it) => it.record.placedAt).wide(),
@@ -434,11 +423,7 @@ export const shipmentList = entityList(shipments, {
   roles: { any: "All", receiver: "Incoming", sender: "Outgoing" },
   columns: (out) => ({
     reference: out.text("Shipment", (it) => it.record.reference),
-    status: out.status(
-      SHIPMENT_STATUSES,
-      (it) => it.record.status,
-      (it) => differenceBadge(it.record),
-    ),
+    status: out.state(shipmentState, (it) => it.record),
     sender: out.participant("From", (it) => it.record.sender),
     receiver: out.participant("To", (it) => it.record.receiver),
     despatched: out.time("Despatched", (it) => it.record.despatchedAt).wide(),

@@ -7,12 +7,13 @@ import { batchDetails, batches, lots, type Shipment, shipments } from "@touchmar
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { PERIOD_FIELDS, pageFields, statusField } from "../../declarations/read-fields.ts";
+import { shownState } from "../../declarations/state-rule.ts";
 import { field } from "../../fields/field.ts";
 import { findVersionTitle } from "../../records/design-metadata.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
 import { type DeliveryStatus, deliveryStatus, latestDeliveries } from "./delivery-lookup.ts";
-import { differenceBadge, SHIPMENT_STATUSES } from "./shipment-page.ts";
+import { SHIPMENT_STATUSES, shipmentState } from "./shipment-page.ts";
 
 const ROWS_SHOWN = 50;
 const SOURCE_PAGE_ROWS = 100;
@@ -200,10 +201,8 @@ type ListedRow = ShipmentRow & { readonly goods: string };
 
 export const SHIPMENT_COLUMNS = tableColumns<ListedRow>((row) => ({
   reference: row.text("Shipment", (it) => it.reference),
-  status: row.status(
-    SHIPMENT_STATUSES,
-    (it) => it.status,
-    (it) => it.shipment && differenceBadge(it.shipment),
+  status: row.derivedState(SHIPMENT_STATUSES, ({ shipment, status }) =>
+    shipment ? shipmentState.of(shipment) : shownState(SHIPMENT_STATUSES, status),
   ),
   direction: row.text("Direction", (it) => (it.isIncoming ? "Incoming" : "Outgoing")).wide(),
   partner: row.participant("Partner", (it) => it.partner),

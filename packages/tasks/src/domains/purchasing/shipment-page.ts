@@ -1,6 +1,6 @@
 /** Finds a shipment, and describes it for confirmations, the CLI and the web app. */
 
-import { RECORDS_PAGE_MAX } from "@touchmark/api";
+import { isShipmentOverdue, RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { formatMeasurement, formatMoney, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
@@ -17,7 +17,8 @@ import {
   shipments,
   totalPrice,
 } from "@touchmark/state";
-import type { Badge, Badges } from "../../declarations/output.ts";
+import type { Badges } from "../../declarations/output.ts";
+import { stateRule } from "../../declarations/state-rule.ts";
 import { findVersionTitle } from "../../records/design-metadata.ts";
 import { type Found, participantName, resolvePreferred } from "../../records/names.ts";
 import { findMine, onlyChoice } from "../../records/related.ts";
@@ -53,9 +54,14 @@ export const SHIPMENT_STATUSES: Badges<Shipment["status"] | DeliveryStatus> = {
   REVERSED: ["Reversed", "neutral"],
 };
 
-export function differenceBadge(shipment: Shipment): Badge | undefined {
-  return hasDifferences(shipment) ? ["Differences found", "warning"] : undefined;
-}
+export const shipmentState = stateRule(shipments, {
+  badges: SHIPMENT_STATUSES,
+  status: (it) => it.status,
+  exception(shipment, now) {
+    if (hasDifferences(shipment)) return ["Differences found", "warning"];
+    return isShipmentOverdue(shipment, now) ? ["Overdue", "danger"] : undefined;
+  },
+});
 
 /** The newest shipments that are on their way to the caller, each proven. A node can still omit some. */
 export async function incomingShipments(client: TaskClient): Promise<readonly Found<"ship", Shipment>[]> {

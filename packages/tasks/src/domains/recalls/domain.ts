@@ -6,6 +6,7 @@ export const recallsDomain: Domain = {
   prefixes: ["service"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["recalls"],
   records: { rcll: { isSearched: true } },
   events: { "recall.marked": "Affected by a recall or a warning" },

@@ -9,9 +9,8 @@ import {
 import { ignoreDenial } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { describeMark, isQualityCause, type Recall, recalls, units } from "@touchmark/state";
+import { describeMark, isQualityCause, recalls, units } from "@touchmark/state";
 import { entityList, statusesOf } from "../../declarations/entity-list.ts";
-import type { Badge, Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { pageFields, readerOf, statusField, subjectField } from "../../declarations/read-fields.ts";
@@ -22,18 +21,13 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { describeRecalled, readRecallProgress } from "./recalls.ts";
 import { RECOVERY_COLUMNS, readRecovery } from "./recovery.ts";
+import { recallState } from "./states.ts";
 
 const EXAMPLES = ['"May crack in frost" --as sue'] as const;
 const RECALL = subjectField(recalls, "The recall's reason or id");
 const ROWS = { default: 1_000, max: 1_000_000 };
 const LOTS_SHOWN = 20;
 const NO_LOTS = "The recall has reached no lot that you may see.";
-
-const STATUSES: Badges<Recall["status"]> = { OPEN: ["Open", "danger"], WITHDRAWN: ["Cancelled", "neutral"] };
-
-function recallBadge({ status, isSpreading }: Recall): Badge {
-  return status === "OPEN" && isSpreading ? ["Spreading", "danger"] : STATUSES[status];
-}
 
 const TITLES = {
   recall: "Recall",
@@ -178,11 +172,7 @@ export const showRecall = read({
   output: (out) => ({
     ...out.record(recalls, (it) => it),
     reason: out.text("Reason", (it) => describeMark(it.record, undefined)),
-    status: out.status(
-      STATUSES,
-      (it) => it.record.status,
-      (it) => recallBadge(it.record),
-    ),
+    status: out.state(recallState, (it) => it.record),
     spreading: out
       .text("Spreading", (it) => (it.record.isSpreading ? "in progress" : "finished"))
       .only("text"),
@@ -242,10 +232,6 @@ export const recallList = entityList(recalls, {
       .participant("Issuer", ({ record }) => (isQualityCause(record.cause) ? undefined : record.issuer))
       .wide(),
     opened: out.time("Opened", (it) => it.record.openedAt).wide(),
-    status: out.status(
-      STATUSES,
-      (it) => it.record.status,
-      (it) => recallBadge(it.record),
-    ),
+    status: out.state(recallState, (it) => it.record),
   }),
 });

@@ -6,6 +6,7 @@ export const remanufactureDomain: Domain = {
   prefixes: ["design", "service", "unit", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["core-deposits"],
   inbox: {
     "core.return": { summary: "Return a used unit to get your deposit back", risk: "work" },

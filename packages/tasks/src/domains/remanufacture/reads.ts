@@ -5,14 +5,7 @@ import { subjectField } from "../../declarations/read-fields.ts";
 import { findConfidential } from "../../shared/files/confidential.ts";
 import { downloadHints } from "../service/unit-cases.ts";
 import { resolveCoreDeposit } from "./cores.ts";
-
-const BADGES = {
-  HELD: ["Waiting for a used unit", "info"],
-  RETURNED: ["Returned", "info"],
-  DISPUTED: ["With the arbiter", "warning"],
-  REFUNDED: ["Refunded", "success"],
-  FORFEITED: ["Kept by the seller", "neutral"],
-} as const;
+import { coreDepositState } from "./states.ts";
 
 const DEADLINES: Readonly<Record<string, string>> = {
   HELD: "to return a unit",
@@ -24,7 +17,7 @@ export const coreDepositList = entityList(coreDeposits, {
   roles: { any: "All", buyer: "As buyer", seller: "As seller" },
   columns: (out) => ({
     unit: out.reference("Unit", "unit", (it) => it.record.sold),
-    status: out.status(BADGES, (it) => it.record.status),
+    status: out.state(coreDepositState, (it) => it.record),
     amount: out.price("Amount", (it) => it.record),
     buyer: out.participant("Buyer", (it) => it.record.buyer),
     seller: out.participant("Seller", (it) => it.record.seller),

@@ -6,6 +6,7 @@ export const rewardsDomain: Domain = {
   prefixes: ["finance"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["rewards", "reward-claims"],
   currencyLinks: { reward: "rwrd" },
   inbox: {

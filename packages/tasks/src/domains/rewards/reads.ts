@@ -1,21 +1,12 @@
 import { idToText } from "@touchmark/core";
-import { type Reward, type RewardClaim, rewardClaims, rewards } from "@touchmark/state/rewards";
+import { rewardClaims, rewards } from "@touchmark/state/rewards";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
 import { type DescribedClaim, REWARD_ACTIVITY_NAMES, readRewardPage } from "./reward-page.ts";
 import { findReward } from "./rewards.ts";
-
-const STATUSES: Badges<Reward["status"]> = { OPEN: ["Open", "info"], ENDED: ["Ended", "neutral"] };
-
-const CLAIM_STATUSES: Badges<RewardClaim["status"]> = {
-  PENDING: ["Pending", "warning"],
-  PAID: ["Paid", "success"],
-  REJECTED: ["Rejected", "danger"],
-  LAPSED: ["Lapsed", "neutral"],
-};
+import { rewardClaimState, rewardState } from "./states.ts";
 
 function workId({ record: { work } }: DescribedClaim): string {
   return work.kind === "kit" ? idToText("kit", work.id) : idToText("unit", work.id);
@@ -27,7 +18,7 @@ export const CLAIM_COLUMNS = tableColumns<DescribedClaim>((out) => ({
   work: out.anyReference("Work", workId, (it) => it.work),
   by: out.participant("By", (it) => it.record.claimant).wide(),
   amount: out.moneyIn((it) => it.currency)("Amount", (it) => it.record.amount),
-  status: out.status(CLAIM_STATUSES, (it) => it.record.status).note((it) => it.record.reason),
+  status: out.state(rewardClaimState, (it) => it.record).note((it) => it.record.reason),
   lapses: out
     .time("Lapses", ({ record: it }) => (it.status === "PENDING" ? it.until : undefined))
     .optional()
@@ -57,7 +48,7 @@ export const showReward = read({
     return {
       ...out.record(rewards, (it) => it),
       name: out.text("Name", (it) => it.record.name).only("text"),
-      status: out.status(STATUSES, (it) => it.record.status),
+      status: out.state(rewardState, (it) => it.record),
       funder: out.participant("Funder", (it) => it.record.funder),
       budget: money("Budget", (it) => it.record.budget),
       paid: money("Paid", (it) => it.record.paid),
@@ -85,7 +76,7 @@ export const rewardList = entityList(rewards, {
   statuses: { OPEN: "Open", ENDED: "Ended", any: "Any status" },
   columns: (out) => ({
     name: out.text("Programme", (it) => it.record.name),
-    status: out.status(STATUSES, (it) => it.record.status),
+    status: out.state(rewardState, (it) => it.record),
     rates: out
       .texts("Rewards", ({ record }) => record.rates.map((it) => REWARD_ACTIVITY_NAMES[it.activity]))
       .wide(),

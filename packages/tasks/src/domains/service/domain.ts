@@ -6,6 +6,7 @@ export const serviceDomain: Domain = {
   prefixes: ["service", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["services", "warranty-claims"],
   inbox: {
     "unit.service": { summary: "Have a unit serviced", commands: ["service.due"], risk: "none" },

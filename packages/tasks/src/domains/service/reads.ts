@@ -16,6 +16,7 @@ import { suggest } from "../../runtime/task-runner.ts";
 import { findConfidential } from "../../shared/files/confidential.ts";
 import { usageFields } from "./meters.ts";
 import { describePlan, readServiceHistory } from "./servicing.ts";
+import { warrantyClaimState } from "./states.ts";
 import { downloadHints } from "./unit-cases.ts";
 import { resolveWarrantyClaim } from "./warranties.ts";
 
@@ -189,23 +190,12 @@ export const showServiceHistory = read({
   }),
 });
 
-const CLAIM_BADGES = {
-  OPEN: ["Waiting for an answer", "info"],
-  ANSWERED: ["Answered", "info"],
-  DISPUTED: ["With the arbiter", "warning"],
-  HONOURED: ["Honoured", "success"],
-  REJECTED: ["Rejected", "neutral"],
-  UNHONOURED: ["Not honoured", "danger"],
-  UNDECIDED: ["Undecided", "warning"],
-  WITHDRAWN: ["Withdrawn", "neutral"],
-} as const;
-
 export const warrantyClaimList = entityList(warrantyClaims, {
   title: "Warranty claims",
   roles: { any: "All", claimant: "Made by you", warrantor: "Owed by you" },
   columns: (out) => ({
     unit: out.reference("Unit", "unit", (it) => it.record.unit),
-    status: out.status(CLAIM_BADGES, (it) => it.record.status),
+    status: out.state(warrantyClaimState, (it) => it.record),
     claimant: out.participant("Claimed by", (it) => it.record.claimant),
     openedAt: out.time("Claimed on", (it) => it.record.openedAt),
     warrantor: out.participant("Owed by", (it) => it.record.warrantor),

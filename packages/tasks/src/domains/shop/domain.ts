@@ -6,6 +6,7 @@ export const shopDomain: Domain = {
   prefixes: ["order", "trade"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["rate-cards"],
   inbox: {
     "shop.checkout": {

@@ -20,4 +20,5 @@ export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export * from "./shared-checkout.ts";
+export * from "./states.ts";
 export * from "./unlisted-part.ts";

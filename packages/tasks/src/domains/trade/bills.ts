@@ -30,6 +30,7 @@ import {
   units,
   versionsOfLine,
 } from "@touchmark/state";
+import type { ShownState } from "../../declarations/state-rule.ts";
 import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
 import { despiteWarningsField, marksOfUnit } from "../../fields/warnings.ts";
@@ -44,6 +45,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { counted } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { orderField, orderOutput, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
+import { orderState, rfqState } from "./states.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -122,6 +124,7 @@ function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
 export interface SubOrderDetails {
   readonly quantity: number;
   readonly status: Order["status"] | Rfq["status"];
+  readonly state: ShownState;
   /** Whether it can still supply parts. */
   readonly isOpen: boolean;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
@@ -141,7 +144,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const outcome = status === "SETTLED" ? await client.get(orderOutcomes, entry.order) : undefined;
     const paidUnits = outcome?.kind === "settled" ? outcome.units : 0;
     const isOpen = until !== undefined && !hasDefaulted(order);
-    return { quantity, maker, unitPrice, currency, status, isOpen, paidUnits };
+    return { quantity, maker, unitPrice, currency, status, state: orderState.of(order), isOpen, paidUnits };
   }
 
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
@@ -155,6 +158,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     unitPrice,
     currency: agreement.currency,
     status,
+    state: rfqState.of(rfq),
     isOpen,
     paidUnits: 0,
   };

@@ -6,6 +6,7 @@ export const tradeDomain: Domain = {
   prefixes: ["order", "trade", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["orders", "offers", "rfqs", "bids"],
   records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },
   currencyLinks: { rfq: "rfq" },

@@ -32,4 +32,5 @@ export * from "./orders.ts";
 export { addressWarning, mayLeavePurchase } from "./rate-card-orders.ts";
 export * from "./reads.ts";
 export * from "./rfqs.ts";
+export * from "./states.ts";
 export * from "./terms-file.ts";

@@ -1,16 +1,11 @@
 /** between its due date and its final deadline, a late order keeps its usual status on the ledger. */
+
+import { isOrderLate } from "@touchmark/api";
 import { formatShare } from "@touchmark/client/files";
-import { addNanos, type Nanos } from "@touchmark/core";
+import { addNanos } from "@touchmark/core";
 import { escrowTotal, type NextSteps, type Order } from "@touchmark/state";
 import type { TaskClient } from "../../runtime/client.ts";
 import { formatDeadline } from "../../runtime/summary.ts";
-
-const UNDER_WAY: readonly Order["status"][] = ["ACCEPTED", "MAKING", "READY", "SHIPPED"];
-
-/** Whether the late penalty is running for some unit. */
-export function isLate({ status, terms, tendered }: Order, now: Nanos): boolean {
-  return UNDER_WAY.includes(status) && now > terms.dueAt && tendered.length < terms.quantity;
-}
 
 /** Since when the order is late, and when the buyer's money returns. Empty unless it is late. */
 export async function describeLateness(
@@ -18,7 +13,7 @@ export async function describeLateness(
   order: Order,
   next: NextSteps | undefined,
 ): Promise<readonly string[]> {
-  if (next?.otherwise.kind !== "overdue" || !isLate(order, client.now())) return [];
+  if (next?.otherwise.kind !== "overdue" || !isOrderLate(order, client.now())) return [];
 
   const { terms } = order;
   const { refund, settlement } = next.otherwise;

@@ -17,6 +17,7 @@ import {
   stepsOf,
 } from "@touchmark/state";
 import type { ResultKinds } from "../../declarations/output-kinds.ts";
+import { stateText } from "../../declarations/state-rule.ts";
 import { field } from "../../fields/field.ts";
 import type { RecordOptions } from "../../fields/records.ts";
 import { candidates, participantName, preferring, resolve } from "../../records/names.ts";
@@ -24,6 +25,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import type { Field } from "../../runtime/field.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
 import { suggest } from "../../runtime/task-runner.ts";
+import { orderState } from "./states.ts";
 
 export const ORDER_PARTIES = ["buyer", "maker", "inspector", "carrier", "arbiter"] as const;
 export type OrderParty = (typeof ORDER_PARTIES)[number];
@@ -77,12 +79,6 @@ const ACTION_TEXTS: Readonly<Record<OrderAction, string>> = {
   settle: "propose a settlement",
 };
 
-/** Describes the statuses that a reader could take for more, or less, than they mean. */
-export function statusNote({ status, shippedAt }: Order): string | undefined {
-  if (status === "OVERDUE") return shippedAt === undefined ? "not shipped in time" : "receipt not confirmed";
-  return status === "SETTLED" && shippedAt === undefined ? "ended without shipping" : undefined;
-}
-
 /** Reads an order in which the caller has one of these roles. */
 export async function requireOwnOrder(
   client: TaskClient,
@@ -131,8 +127,7 @@ export async function requireOrderFor(
     await requireOwnOrder(client, id, rolesFor(action));
   }
 
-  const note = statusNote(order);
-  const status = note === undefined ? order.status : `${order.status} (${note})`;
+  const status = stateText(orderState.of(order));
   const message = `order ${shortId("ordr", id)} is ${status}, so you cannot ${ACTION_TEXTS[action]}`;
   if (action === "withdraw" && (await canAct(client, order, "cancel"))) {
     throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {

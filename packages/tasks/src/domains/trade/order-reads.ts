@@ -2,10 +2,9 @@ import { InputError, ignoreDenial, type Suggestion } from "@touchmark/client";
 import { describeProcessStep } from "@touchmark/client/files";
 import { stepStatusText } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { type Id, idToText, must } from "@touchmark/core";
 import { canTakeStep, finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badge, Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { readerOf, subjectField } from "../../declarations/read-fields.ts";
@@ -24,49 +23,12 @@ import { suggestCertifier } from "../../shared/chips/replacement-seals.ts";
 import { describeDueDate, paidOutLines, payoutLines } from "../../shared/trade/payment-text.ts";
 import type { OrderPayout } from "../../shared/trade/payouts.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
-import { isLate } from "./late-orders.ts";
-import { actionsOf, partyIn, statusNote, suggestedStep } from "./order-checks.ts";
+import { actionsOf, partyIn, suggestedStep } from "./order-checks.ts";
 import { type OrderPage, readOrderPage } from "./order-page.ts";
 import { type ProductionStep, productionSteps, readOrderProduction } from "./order-production.ts";
 import { describeGoods } from "./order-summary.ts";
 import { readOrderTimeline, type Timeline, type TimelineEntry } from "./order-timeline.ts";
-
-const STATUSES: Badges<Order["status"]> = {
-  PLACED: ["Placed", "warning"],
-  ACCEPTED: ["Accepted", "info"],
-  MAKING: ["In production", "info"],
-  READY: ["Made", "info"],
-  SHIPPED: ["Shipped", "info"],
-  DELIVERED: ["Delivered", "info"],
-  OVERDUE: ["Overdue", "danger"],
-  DISPUTED: ["Disputed", "danger"],
-  RULED: ["Ruled", "warning"],
-  SETTLED: ["Settled", "neutral"],
-  CANCELLED: ["Cancelled", "neutral"],
-};
-
-/** An order from the shop is described in a customer's words. */
-const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
-  ...STATUSES,
-  PLACED: ["Ordered", "warning"],
-  MAKING: ["Being made", "info"],
-  DELIVERED: ["Received", "info"],
-  DISPUTED: ["Problem reported", "danger"],
-  RULED: ["Problem decided", "warning"],
-  SETTLED: ["Closed", "neutral"],
-};
-
-/** An order also settles after a default, and becomes overdue if its buyer does not confirm receipt. */
-export function orderBadge(order: Order): Badge {
-  const { status, shippedAt, received, dispute, purchase, terms } = order;
-  if (isLate(order, Nanos.of(BigInt(Date.now()) * MILLISECOND))) return ["Late", "warning"];
-  if (status === "OVERDUE" && shippedAt !== undefined) return ["Receipt not confirmed", "warning"];
-  if (status === "SETTLED" && shippedAt === undefined) return ["Ended without shipping", "neutral"];
-  if (status === "SETTLED" && received.length === terms.quantity && dispute === undefined) {
-    return ["Completed", "success"];
-  }
-  return (purchase === undefined ? STATUSES : SHOP_ORDER_STATUSES)[status];
-}
+import { orderState } from "./states.ts";
 
 /** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
 async function findAnyOrder(client: TaskClient, name: string) {
@@ -299,12 +261,7 @@ export const showOrder = read({
     return {
       warnings: out.warnings((it) => it.warnings),
       ...out.record(orders, ({ id, order }) => ({ id, record: order })),
-      status: out.status(
-        STATUSES,
-        (it) => it.order.status,
-        (it) => orderBadge(it.order),
-      ),
-      meaning: out.text("Meaning", (it) => statusNote(it.order)).only("text"),
+      status: out.state(orderState, (it) => it.order),
       goods: out.text("Goods", (it) => it.title).only(...NOT_WEB),
       quantity: out.integer("Quantity", (it) => it.order.terms.quantity).only("web"),
       unitPrice: money("Price per unit", (it) => it.order.terms.unitPrice),
@@ -413,15 +370,7 @@ export const orderList = entityList(orders, {
     CANCELLED: "Cancelled",
   },
   columns: (out) => ({
-    status: out.status(
-      STATUSES,
-      (it) => it.record.status,
-      (it) => orderBadge(it.record),
-    ),
-    meaning: out
-      .text("Meaning", (it) => statusNote(it.record))
-      .optional()
-      .only("text"),
+    status: out.state(orderState, (it) => it.record),
     buyer: out.participant("Buyer", (it) => it.record.terms.buyer).wide(),
     maker: out.participant("Maker", (it) => it.record.terms.maker).wide(),
     ordered: out.time("Ordered", (it) => it.record.placedAt).wide(),

@@ -3,7 +3,6 @@ import { formatShare } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { type Bid, BPS, bids, type Eligibility, type Rfq, rfqs, standards } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
@@ -14,23 +13,7 @@ import { suggest } from "../../runtime/task-runner.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
 import { describeGoods, describeTerms } from "./order-summary.ts";
 import { awardedOrder, readBids } from "./rfqs.ts";
-
-const STATUSES: Badges<Rfq["status"]> = {
-  OPEN: ["Open", "info"],
-  REVEALING: ["Revealing", "warning"],
-  CHOOSING: ["Choosing", "warning"],
-  AWARDED: ["Awarded", "success"],
-  CANCELLED: ["Cancelled", "neutral"],
-  FAILED: ["No winner", "neutral"],
-};
-
-const BID_STATUSES: Badges<Bid["status"]> = {
-  SEALED: ["Sealed", "neutral"],
-  STANDING: ["Standing", "info"],
-  AWARDED: ["Won", "success"],
-  RETURNED: ["Not chosen", "neutral"],
-  FORFEITED: ["Deposit lost", "danger"],
-};
+import { bidState, rfqState } from "./states.ts";
 
 const NEXT_TASKS: Partial<Record<Rfq["status"], string>> = {
   OPEN: "trade.bid.create",
@@ -69,7 +52,7 @@ export const BID_COLUMNS = tableColumns<Found<"bid", Bid> & { readonly currency:
     .moneyIn((it) => it.currency)("Price per unit incl. VAT", (it) => it.record.quote?.unitPrice)
     .otherwise("Secret"),
   dueAt: out.time("Delivery by", (it) => it.record.quote?.dueAt).wide(),
-  status: out.status(BID_STATUSES, (it) => it.record.status),
+  status: out.state(bidState, (it) => it.record),
   currency: out.currency((it) => it.currency),
   id: out.reference("Id", "bid", (it) => it.id).only("csv", "json"),
   record: out.raw(bids.value, (it) => it.record),
@@ -102,7 +85,7 @@ export const showRfq = read({
     const money = out.moneyIn((it) => it.rfq.agreement.currency);
     return {
       ...out.record(rfqs, ({ id, rfq }) => ({ id, record: rfq })),
-      status: out.status(STATUSES, (it) => it.rfq.status),
+      status: out.state(rfqState, (it) => it.rfq),
       goods: out.text("Goods", (it) => it.title),
       maxUnitPrice: money("Highest price, each, incl. VAT", (it) => it.rfq.maxUnitPrice),
       deposit: money("Bidder's deposit", (it) => it.rfq.agreement.bond),
@@ -162,7 +145,7 @@ export const rfqList = entityList(rfqs, {
     any: "Any status",
   },
   columns: (out) => ({
-    status: out.status(STATUSES, (it) => it.record.status),
+    status: out.state(rfqState, (it) => it.record),
     buyer: out.participant("Buyer", (it) => it.record.buyer).wide(),
     bids: out
       .text("Bids", ({ record: it }) => `${it.bids.length}${it.bidding.kind === "sealed" ? " (sealed)" : ""}`)

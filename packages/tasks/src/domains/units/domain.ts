@@ -6,6 +6,7 @@ export const unitsDomain: Domain = {
   prefixes: ["unit", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
+  states: () => import("./states.ts"),
   entities: ["units", "seals"],
   records: { unit: { isSearched: true } },
   events: {

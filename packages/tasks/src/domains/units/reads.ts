@@ -2,9 +2,8 @@ import { isInPeriod, listDiversions } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
-import { companyPrefixes, isCompanyPrefix, normalizeGtin, type Unit, units } from "@touchmark/state";
+import { companyPrefixes, isCompanyPrefix, normalizeGtin, units } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
-import type { Badges } from "../../declarations/output.ts";
 import { read } from "../../declarations/read.ts";
 import { PERIOD_FIELDS, pageFields } from "../../declarations/read-fields.ts";
 import { field } from "../../fields/field.ts";
@@ -12,6 +11,7 @@ import { collectPages } from "../../records/pages.ts";
 import { describeQuality } from "../../records/quality.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { suggest } from "../../runtime/task-runner.ts";
+import { unitState } from "./states.ts";
 
 /** 8 and 12 digits can be a prefix or a GTIN, so both are tried. */
 async function findPrefix(client: TaskClient, text: string) {
@@ -54,14 +54,6 @@ export const showCompanyPrefix = read({
   }),
 });
 
-const STATUSES: Badges<Unit["status"]> = {
-  MADE: ["Made", "neutral"],
-  LIVE: ["Live", "success"],
-  INSTALLED: ["Installed", "neutral"],
-  RETIRED: ["Retired", "neutral"],
-  SCRAPPED: ["Scrapped", "neutral"],
-};
-
 export const unitList = entityList(units, {
   title: "Units",
   roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
@@ -70,7 +62,7 @@ export const unitList = entityList(units, {
     design: out.reference("Part", "vers", (it) => it.record.version),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
-    status: out.status(STATUSES, (it) => it.record.status),
+    status: out.state(unitState, (it) => it.record),
     quality: out.text("Quality", (it) => describeQuality(it.record)).wide(),
   }),
 });

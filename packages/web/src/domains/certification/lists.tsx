@@ -15,12 +15,10 @@ import { listPage } from "../../lists/record-list.tsx";
 import { RowLink } from "../../lists/row-link.tsx";
 import { recordKindOf } from "../../records/record-kind.ts";
 import { useRecordName } from "../../records/record-link.tsx";
-import { RecordStatus } from "../../records/record-status.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { TwoLines } from "../../ui/tables/table.tsx";
 import { capitalize } from "../../ui/text.ts";
-import { dateOf } from "../../ui/time.tsx";
 
 function NameOf({ id }: { readonly id: string }) {
   return <>{useRecordName(id) ?? capitalize(recordKindOf(id))}</>;
@@ -36,10 +34,6 @@ export const CertificatesPage = listPage({
           {name ?? standardOf(record)}
         </RowLink>
       ),
-      status({ record: { revokedBy, until } }, badge) {
-        const isExpired = !revokedBy && until !== undefined && dateOf(until) <= new Date();
-        return isExpired ? <RecordStatus status="EXPIRED" /> : badge;
-      },
     },
   }),
   actions: ({ roles }) =>

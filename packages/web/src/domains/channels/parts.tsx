@@ -1,18 +1,11 @@
-/** Small parts that the pages about channels share. */
-import type { Channel } from "@touchmark/state";
+import { channelState } from "@touchmark/tasks/internal/channels";
 import type { ComponentChildren } from "preact";
 import { type Chain, mainChain } from "../../network/chains.ts";
 import { statusBadge } from "../../ui/badge.tsx";
 import { Notice } from "../../ui/notice.tsx";
 import { Page } from "../../ui/page.tsx";
 
-export const ChannelBadge = statusBadge<Channel["status"]>({
-  PROPOSED: ["Proposed", "info"],
-  OPEN: ["Open", "success"],
-  CLOSING: ["Closing", "warning"],
-  CLOSED: ["Closed", "danger"],
-  SETTLED: ["Settled", "neutral"],
-});
+export const ChannelBadge = statusBadge(channelState.badges);
 
 /** `children` must not call hooks. Render a component instead. */
 export function WithMainChain({ children }: { readonly children: (main: Chain) => ComponentChildren }) {

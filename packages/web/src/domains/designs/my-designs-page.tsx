@@ -9,6 +9,7 @@ import {
   reviseDesign,
   revokeLicence,
 } from "@touchmark/tasks/designs";
+import { versionState } from "@touchmark/tasks/internal/parts";
 import { PencilRuler, Upload } from "lucide-preact";
 import { Read } from "../../account/reads.tsx";
 import { SignedIn } from "../../account/signed-in.tsx";
@@ -18,12 +19,11 @@ import { DesignLink, DesignTitle, ParticipantLink } from "../../records/links.ts
 import { Money } from "../../records/money.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../../tasks/task-controls.tsx";
-import { Badge } from "../../ui/badge.tsx";
+import { StateBadge } from "../../ui/badge.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { Page } from "../../ui/page.tsx";
 import { actionsColumn } from "../../ui/tables/table.tsx";
 import { Tabs, useViews } from "../../ui/tabs.tsx";
-import { humanize } from "../../ui/text.ts";
 import { Time } from "../../ui/time.tsx";
 import { DesignRow } from "./design-lineage.tsx";
 import { PolicyBadge } from "./policies.tsx";
@@ -38,7 +38,7 @@ function OwnDesign(props: Found<"vers", Version>) {
       <DesignRow version={props.id}>
         <div class="row">
           <PolicyBadge policy={policy} />
-          {status !== "LIVE" && <Badge tone="warning">{humanize(status)}</Badge>}
+          {status !== "LIVE" && <StateBadge state={versionState.of(props.record)} />}
           <span>
             <Money amount={price} currency={currency} /> per unit{seq > 1 && ` · Version ${seq}`}
           </span>
@@ -63,7 +63,7 @@ const DESIGNS: List<"vers", Version> = {
     { header: "Title", cell: (it) => <DesignTitle version={it.id} /> },
     { header: "Version", cell: (it) => it.record.seq },
     { header: "Access", cell: (it) => <PolicyBadge policy={it.record.policy} /> },
-    { header: "Status", cell: (it) => humanize(it.record.status) },
+    { header: "Status", cell: (it) => versionState.of(it.record).badge[0] },
     { header: "Royalty", cell: ({ record }) => <Money amount={record.price} currency={record.currency} /> },
     { header: "Id", cell: (it) => idToText("vers", it.id) },
   ],

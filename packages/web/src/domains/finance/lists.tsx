@@ -2,7 +2,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { type Invoice, invoices, type Receivable } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { advanceList } from "@touchmark/tasks/internal/finance";
-import { INVOICE_STATUSES, receivableList } from "@touchmark/tasks/internal/invoices";
+import { receivableList } from "@touchmark/tasks/internal/invoices";
 import { ReceiptText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useMe } from "../../account/account.ts";
@@ -15,12 +15,9 @@ import { cached } from "../../records/cache.ts";
 import { DesignTitle, ParticipantName } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { isMe } from "../../records/own-records.tsx";
-import { statusBadge } from "../../ui/badge.tsx";
 import { TwoLines } from "../../ui/tables/table.tsx";
 import { Time } from "../../ui/time.tsx";
 import { INVOICE_LISTS } from "../invoices/invoices-page.tsx";
-
-const InvoiceBadge = statusBadge(INVOICE_STATUSES);
 
 function InvoiceCell({
   id,
@@ -71,7 +68,6 @@ export const ReceivablesPage = listPage({
           second={<Stake {...row.record} />}
         />
       ),
-      status: ofInvoice((it) => <InvoiceBadge status={it.status} />),
     },
     inserted: [
       { header: "Debtor", wideOnly: true, cell: ofInvoice((it) => <ParticipantName id={it.debtor} />) },

@@ -11,7 +11,7 @@ import type { OrderView } from "../trade/order-view.ts";
 
 export const TASKS = tasksIn(finance);
 
-const AdvanceBadge = statusBadge(finance.ADVANCE_STATUSES);
+const AdvanceBadge = statusBadge(finance.advanceState.badges);
 
 export function OrderAdvance({ view: { outcome, advance } }: { readonly view: OrderView }) {
   const isInvoiced = outcome?.kind === "settled" && outcome.invoice !== undefined;

@@ -2,7 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { isPendingProposal, listProposals, PROPOSAL_STATUSES } from "@touchmark/tasks/internal/governance";
+import { isPendingProposal, listProposals, proposalState } from "@touchmark/tasks/internal/governance";
 import { Landmark } from "lucide-preact";
 import type { List } from "../../lists/list.ts";
 import { useCached } from "../../records/cache.ts";
@@ -39,7 +39,7 @@ function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row
   );
 }
 
-const ProposalBadge = statusBadge(PROPOSAL_STATUSES);
+const ProposalBadge = statusBadge(proposalState.badges);
 const rank = (it: Row) => Number(!isPendingProposal(it.record));
 
 export const PROPOSALS: List<"prop", Proposal> = {
@@ -51,7 +51,7 @@ export const PROPOSALS: List<"prop", Proposal> = {
     nameOf: provenTitle,
   },
   searchHint: "Title",
-  badges: PROPOSAL_STATUSES,
+  badges: proposalState.badges,
   columns: [
     { header: "Proposal", cell: (it) => <ProposalLink id={it.id} /> },
     { header: "Proposed by", wideOnly: true, cell: (it) => <ParticipantLink id={it.record.proposer} /> },

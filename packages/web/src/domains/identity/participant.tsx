@@ -10,11 +10,11 @@ import { capabilitiesOf } from "../../records/capabilities.ts";
 import { ParticipantLink } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { regionName } from "../../records/places.ts";
-import { Badge } from "../../ui/badge.tsx";
 import { Card, Stat } from "../../ui/card.tsx";
 import { Table } from "../../ui/tables/table.tsx";
 import { humanize } from "../../ui/text.ts";
 import { Time } from "../../ui/time.tsx";
+import { MachineBadge } from "../units/labels.tsx";
 import { ParticipantBadge } from "./roles.tsx";
 import { MAKER_CONTACT, MAKER_SUMMARY, PARTICIPANT_WORK } from "./slots.ts";
 
@@ -115,9 +115,7 @@ function Machines({ machines }: Pick<Profile, "machines">) {
           { header: "Location", wideOnly: true, cell: (it) => regionName(it.record.region) },
           {
             header: "Status",
-            cell: ({ record: { status } }) => (
-              <Badge tone={status === "ACTIVE" ? "success" : "warning"}>{humanize(status)}</Badge>
-            ),
+            cell: (it) => <MachineBadge status={it.record.status} />,
           },
         ]}
       />

@@ -1,5 +1,5 @@
 import { type Role, TRADING_ROLES } from "@touchmark/state";
-import { PARTICIPANT_BADGES } from "@touchmark/tasks/internal/identity";
+import { participantState } from "@touchmark/tasks/internal/identity";
 import { Badge, statusBadge } from "../../ui/badge.tsx";
 import { Checkbox } from "../../ui/forms/fields.tsx";
 import { humanize } from "../../ui/text.ts";
@@ -51,4 +51,4 @@ export function RoleBadges({ roles }: { readonly roles: readonly Role[] }) {
   );
 }
 
-export const ParticipantBadge = statusBadge(PARTICIPANT_BADGES);
+export const ParticipantBadge = statusBadge(participantState.badges);

@@ -1,13 +1,14 @@
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
+import { versionState } from "@touchmark/tasks/internal/parts";
 import { createPart } from "@touchmark/tasks/parts";
 import { Cog, Plus } from "lucide-preact";
 import { ANY } from "../../lists/list.ts";
 import { listPage } from "../../lists/record-list.tsx";
 import { RowLink } from "../../lists/row-link.tsx";
-import { RecordStatus } from "../../records/record-status.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
+import { StateBadge } from "../../ui/badge.tsx";
 
 export const PartsPage = listPage({
   entity: designVersions,
@@ -32,7 +33,7 @@ export const PartsPage = listPage({
     { header: "Unit", wideOnly: true, cell: ({ record: { part } }) => part && formatUnit(part.unit) },
     {
       header: "Status",
-      cell: (it) => <RecordStatus status={it.record.status === "RETIRED" ? "RETIRED" : "LIVE"} />,
+      cell: (it) => <StateBadge state={versionState.of(it.record)} />,
     },
   ],
   empty: {

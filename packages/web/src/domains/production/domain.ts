@@ -57,7 +57,6 @@ export const productionDomain: Domain = {
       related: [lots, jobs, shipments, units],
       list: ["/lists/lots", "Stock"],
       noun: "material lot",
-      statusNames: { OPEN: "IN_STOCK", EXHAUSTED: "NONE_LEFT" },
       view: () => import("./lot.tsx"),
     }),
     kind("mach", { list: ["/workshop", "Machines"], tasksOf: ["production"], related: [certificates, jobs] }),

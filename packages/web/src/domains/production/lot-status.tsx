@@ -1,21 +1,17 @@
 import { idToText } from "@touchmark/core";
 import type { Lot } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { BATCH_STATUSES, shownLotStatus, totalsOf } from "@touchmark/tasks/internal/production";
+import { batchState, lotState } from "@touchmark/tasks/internal/production";
+import type { ShownState } from "@touchmark/tasks/internal/reads";
 import { WarningBadges } from "../../records/warnings.tsx";
-import { Badge, statusBadge } from "../../ui/badge.tsx";
-import { dateOf } from "../../ui/time.tsx";
+import { StateBadge } from "../../ui/badge.tsx";
 
-const StatusBadge = statusBadge(BATCH_STATUSES);
+type Stock = readonly Found<"lot", Lot>[];
 
 /** Recalled goods must not look usable, so a warning on any lot replaces "In stock". */
-export function BatchStatus({ stock }: { readonly stock: readonly Found<"lot", Lot>[] }) {
-  const { status } = totalsOf(stock.map((it) => it.record));
-  const isUsable = status === "OPEN";
-  const isExpired =
-    isUsable &&
-    stock.some(({ record }) => record.bestBefore !== undefined && dateOf(record.bestBefore) <= new Date());
-  const badge = isExpired ? <Badge tone="warning">Expired</Badge> : <StatusBadge status={status} />;
+function StockStatus({ stock, state }: { readonly stock: Stock; readonly state: ShownState }) {
+  const isUsable = state.status === "OPEN";
+  const badge = <StateBadge state={state} />;
   return (
     <>
       {!isUsable && badge}
@@ -24,12 +20,10 @@ export function BatchStatus({ stock }: { readonly stock: readonly Found<"lot", L
   );
 }
 
+export function BatchStatus({ stock }: { readonly stock: Stock }) {
+  return <StockStatus stock={stock} state={batchState(stock.map((it) => it.record))} />;
+}
+
 export function LotStatus({ id, record }: Found<"lot", Lot>) {
-  if (shownLotStatus(record) !== "REVERSED") return <BatchStatus stock={[{ id, record }]} />;
-  return (
-    <>
-      <StatusBadge status="REVERSED" />
-      <WarningBadges of={idToText("lot", id)} />
-    </>
-  );
+  return <StockStatus stock={[{ id, record }]} state={lotState.of(record)} />;
 }

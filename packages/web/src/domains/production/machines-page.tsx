@@ -37,7 +37,11 @@ export const MachinesPage = listPage({
       serial: ({ record }, link) => (
         <TwoLines first={link} second={`${humanize(record.kind)}, ${record.model}`} />
       ),
-      status: (row) => <MachineStatus {...row} />,
+      status: (row, badge) => (
+        <>
+          {badge} <Availability {...row} />
+        </>
+      ),
     },
     appended: [
       actionsColumn(({ id, record }) => (
@@ -79,13 +83,13 @@ function Workload({ id }: { readonly id: Id<"mach"> }) {
   return <Badge tone="info">{countOf(count.value, "open job")}</Badge>;
 }
 
-function MachineStatus({ id, record: { status, kind, calibratedUntil, owner } }: Found<"mach", Machine>) {
+function Availability({ id, record: { status, kind, calibratedUntil, owner } }: Found<"mach", Machine>) {
   if (!isMe(useMe(), owner)) {
     return (
       <TwoLines first={<Badge tone="info">Offered to you</Badge>} second={<ParticipantLink id={owner} />} />
     );
   }
-  if (status !== "ACTIVE") return <Badge tone="warning">{humanize(status)}</Badge>;
+  if (status !== "ACTIVE") return null;
   if (kind !== "instrument") return <Workload id={id} />;
   if (calibratedUntil === undefined || dateOf(calibratedUntil) <= new Date()) {
     return <TwoLines first={<Badge tone="warning">Not calibrated</Badge>} second="Ask an auditor" />;

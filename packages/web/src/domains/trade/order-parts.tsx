@@ -9,19 +9,16 @@ import {
 } from "@touchmark/tasks/internal/trade";
 import { DesignLink, ParticipantName } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
-import { Badge } from "../../ui/badge.tsx";
+import { Badge, StateBadge } from "../../ui/badge.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { type Column, Table } from "../../ui/tables/table.tsx";
-import { humanize } from "../../ui/text.ts";
 
 function pathOf({ order, rfq }: SubOrderRow): string {
   return order === undefined ? `/rfqs/${rfq && idToText("rfq", rfq)}` : `/orders/${idToText("ordr", order)}`;
 }
 
 function SubOrderStatus({ details }: Pick<SubOrderRow, "details">) {
-  if (details === undefined) return <Badge>Private</Badge>;
-  const tone = details.isOpen ? "info" : "neutral";
-  return <Badge tone={tone}>{details.status === "OPEN" ? "Open for bids" : humanize(details.status)}</Badge>;
+  return details ? <StateBadge state={details.state} /> : <Badge>Private</Badge>;
 }
 
 const SUB_ORDER_COLUMNS: readonly Column<SubOrderRow>[] = [

@@ -3,8 +3,9 @@
 import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
-import type { Found, UnitSeal } from "@touchmark/tasks/internal";
-import { JOB_STATUSES } from "@touchmark/tasks/internal/production";
+import type { Found } from "@touchmark/tasks/internal";
+import { jobState, machineState } from "@touchmark/tasks/internal/production";
+import { sealState } from "@touchmark/tasks/internal/units";
 import { valueOfLoad } from "../../network/use-load.ts";
 import { useCached } from "../../records/cache.ts";
 import { Money } from "../../records/money.tsx";
@@ -12,7 +13,9 @@ import { WarningBadges } from "../../records/warnings.tsx";
 import { statusBadge } from "../../ui/badge.tsx";
 import { LoadingText } from "../../ui/states.tsx";
 
-export const JobBadge = statusBadge(JOB_STATUSES);
+export const JobBadge = statusBadge(jobState.badges);
+
+export const MachineBadge = statusBadge(machineState.badges);
 
 export const QualityBadge = statusBadge<PublicUnit["quality"]>({
   NONE: ["Not inspected", "neutral"],
@@ -21,15 +24,7 @@ export const QualityBadge = statusBadge<PublicUnit["quality"]>({
   CONCESSION: ["Deviation accepted", "warning"],
 });
 
-export const SealBadge = statusBadge<UnitSeal["record"]["status"]>({
-  PROVISIONED: ["Blank", "info"],
-  BOUND: ["Not activated", "warning"],
-  ACTIVE: ["Active", "success"],
-  SUSPENDED: ["Suspended", "warning"],
-  SUSPECT: ["Suspected clone", "danger"],
-  TAMPERED: ["Tampered", "danger"],
-  RETIRED: ["Retired", "neutral"],
-});
+export const SealBadge = statusBadge(sealState.badges);
 
 export function JobMachine({ job: { machine } }: { readonly job: Job }) {
   return machine === undefined ? <>None: declared by the maker</> : <MachineName id={machine} />;

@@ -3,6 +3,7 @@
 import { type Id, idToText } from "@touchmark/core";
 import { units } from "@touchmark/state";
 import { sealsOnUnits, type TaskClient } from "@touchmark/tasks/internal";
+import { flagBadge } from "@touchmark/tasks/internal/units";
 import { Nfc } from "lucide-preact";
 import type { Me } from "../../account/account.ts";
 import { Read } from "../../account/reads.tsx";
@@ -12,7 +13,7 @@ import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { WarningBadges } from "../../records/warnings.tsx";
-import { Badge } from "../../ui/badge.tsx";
+import { Badge, StateBadge } from "../../ui/badge.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { Details } from "../../ui/details.tsx";
 import { HandOverChip } from "./chip-controls.tsx";
@@ -56,6 +57,7 @@ export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType
   const check = useAuthenticity(id, record.seq);
   const authenticity = valueOfLoad(check);
 
+  const reported = flagBadge({ flag });
   const sealBadges = seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />);
   const isDelivery =
     offer?.what === "custody" && isMe(me, offer.to) && (record.status === "MADE" || isMe(me, owner));
@@ -74,7 +76,7 @@ export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType
             </a>
           </p>
           {isMe(me, offer?.to) && <Badge tone="info">{isDelivery ? "Shipped" : "Offered to you"}</Badge>}
-          {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
+          {reported && <StateBadge state={{ badge: reported }} />}
           <WarningBadges of={idToText("unit", id)} />
         </div>
       </div>

@@ -2,11 +2,12 @@ import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { designVersions, unitCertificates, units } from "@touchmark/state";
 import { namedUnits } from "@touchmark/tasks/internal";
+import { flagBadge } from "@touchmark/tasks/internal/units";
 import type { Describe } from "../../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { NamedLink } from "../../records/record-link.tsx";
-import { Badge } from "../../ui/badge.tsx";
+import { StateBadge } from "../../ui/badge.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { lines } from "../../ui/details.tsx";
@@ -24,10 +25,11 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
   const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
   const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
 
+  const flag = flagBadge(unit);
   const held = isHeld && record && me && (await readHeldUnit(client, { unit: { id, record }, me }));
 
   return {
-    status: unit.flag === "none" ? undefined : <Badge tone="danger">Reported {unit.flag}</Badge>,
+    status: flag && <StateBadge state={{ badge: flag }} />,
     description: <DesignTitle version={unit.version} />,
     hasTrace: me !== undefined,
     actions: (

@@ -12,7 +12,7 @@ import {
   type OrderedPart,
   orderPriceLines,
 } from "@touchmark/tasks/internal/shop";
-import { orderBadge } from "@touchmark/tasks/internal/trade";
+import { orderState } from "@touchmark/tasks/internal/trade";
 import { Nfc } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../../account/account.ts";
@@ -25,7 +25,6 @@ import { DocumentButton } from "../../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../../records/links.tsx";
 import { AmountRow } from "../../../records/payouts.tsx";
 import { PreviewColour } from "../../../records/preview-colour.ts";
-import { Badge } from "../../../ui/badge.tsx";
 import { ButtonLink } from "../../../ui/button.tsx";
 import { Card } from "../../../ui/card.tsx";
 import { Details } from "../../../ui/details.tsx";
@@ -47,6 +46,7 @@ import { OrderReview } from "../reviews/order-review.tsx";
 import { NextAction } from "./next-action.tsx";
 import { type Delivery, type PurchaseView, readDelivery } from "./purchase-view.ts";
 import "./purchases.css";
+import { StateBadge } from "../../../ui/badge.tsx";
 
 interface ViewProps {
   readonly view: PurchaseView;
@@ -231,7 +231,6 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
   usePolling(load.reload, order.until !== undefined);
 
   const delivery = valueOfLoad(load);
-  const [status, tone] = orderBadge(order);
   const description = (
     <>
       Ordered on <Time isDate value={order.placedAt} />{" "}
@@ -248,7 +247,12 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
   );
 
   return (
-    <Page title={title} badge={<Badge tone={tone}>{status}</Badge>} description={description} back={BACK}>
+    <Page
+      title={title}
+      badge={<StateBadge state={orderState.of(order)} />}
+      description={description}
+      back={BACK}
+    >
       <OrderWarnings view={view} />
       <div class="with-aside purchase">
         <div class="stack">

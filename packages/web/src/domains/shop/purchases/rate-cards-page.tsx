@@ -2,14 +2,14 @@ import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import type { RateCard } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { ownRateCards, withdrawRateCard } from "@touchmark/tasks/internal/shop";
+import { ownRateCards, rateCardState, withdrawRateCard } from "@touchmark/tasks/internal/shop";
 import { Tag } from "lucide-preact";
 import { Read } from "../../../account/reads.tsx";
 import { SignedIn } from "../../../account/signed-in.tsx";
 import { countryName } from "../../../records/countries.ts";
 import { Money } from "../../../records/money.tsx";
 import { TaskButton } from "../../../tasks/task-controls.tsx";
-import { Badge } from "../../../ui/badge.tsx";
+import { StateBadge } from "../../../ui/badge.tsx";
 import { ButtonLink } from "../../../ui/button.tsx";
 import { Card } from "../../../ui/card.tsx";
 import { lines } from "../../../ui/details.tsx";
@@ -30,11 +30,7 @@ function OwnCard({ id, record }: Found<"card", RateCard>) {
   return (
     <Card
       title={<bdi>{process}</bdi>}
-      actions={
-        <Badge tone={isActive ? "success" : "neutral"}>
-          {isActive ? "Taking orders" : "Not taking orders"}
-        </Badge>
-      }
+      actions={<StateBadge state={rateCardState.of(record)} />}
       details={[
         ["Ships from", `${location.town}, ${countryName(location.country)}`],
         ["Largest part", `${size.x} × ${size.y} × ${size.z} mm`],

@@ -1,0 +1,1 @@
+export { jobState, lotState, machineState } from "./lists.ts";

@@ -1,0 +1,3 @@
+export { purchaseState } from "../../shared/purchasing/purchase-state.ts";
+
+export { shipmentState } from "./shipment-page.ts";
