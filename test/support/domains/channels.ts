@@ -18,4 +18,7 @@ export const channelsEndToEnd: EndToEndDomain = {
   publicLists: ["channels"],
   // A disclosure needs a running channel.
   emptyLists: { disclosures: idToText("dscl", toId("dscl", new Uint8Array(ID_BYTES))) },
+  stateCases: {
+    "channels": { viewer: "cy", command: "channel", listFlags: "--all", list: "/channels", states: { PROPOSED: "Proposed" } },
+  },
 };

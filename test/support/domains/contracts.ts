@@ -42,4 +42,7 @@ export const contractsEndToEnd: EndToEndDomain = {
   partyLists: { contracts: "cy" },
   commandsWithoutRecords: ["trade contract show"],
   guide: "contracts",
+  stateCases: {
+    "contracts": { viewer: "cy", command: "trade contract", states: { OFFERED: "Offered", CANCELLED: "Cancelled" } },
+  },
 };

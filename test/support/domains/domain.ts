@@ -15,6 +15,25 @@ export interface RecordWriter {
   readonly order: Order;
 }
 
+/** How the test of displayed states finds one kind of record in each view. */
+export interface StateCase {
+  readonly viewer: string;
+  /** The words before `show` and `list`. Absent if the kind has no commands. */
+  readonly command?: string;
+  /** False if `list` does not exist, or has no status column. */
+  readonly listFlags?: string | false;
+  /** The page that lists the records. The default is `/lists/PATH`. False if no list has a status column. */
+  readonly list?: string | false;
+  /** The rows of that page link to other records, so the page is filtered by status instead. */
+  readonly hasNoLinks?: boolean;
+  /** The dashboard that shows some of the records. */
+  readonly home?: string;
+  /** Limits the case to some records, by the fields of their JSON. */
+  includes?(fields: ReadonlyMap<string, unknown>): boolean;
+  /** The states that its records reach: each as the CLI prints it, with its label on pages. */
+  readonly states: Readonly<Record<string, string>>;
+}
+
 /** What an optional domain adds to the end-to-end tests that cover every page, route, command and guide. */
 export interface EndToEndDomain {
   /** The paths to open as each participant. A visitor has no name. */
@@ -31,6 +50,8 @@ export interface EndToEndDomain {
   addRecords?(writer: RecordWriter): Promise<void>;
   /** Its lists of private records, each with a party to the record that `addRecords` adds. */
   readonly partyLists?: Readonly<Record<string, string>>;
+  /** A case for each of its kinds of record that has a status, by path. */
+  readonly stateCases?: Readonly<Record<string, StateCase>>;
   /** Its lists that every member can read. */
   readonly memberLists?: readonly string[];
   /** Its lists that anyone can read. */

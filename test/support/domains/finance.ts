@@ -42,4 +42,7 @@ export const financeEndToEnd: EndToEndDomain = {
   partyLists: { advances: "mia" },
   tradeDemos: ["chain-finance"],
   guide: "finance",
+  stateCases: {
+    "advances": { viewer: "mia", command: "finance advance", hasNoLinks: true, states: { INVOICED: "Shortfall invoiced" } },
+  },
 };

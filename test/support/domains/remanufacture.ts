@@ -28,4 +28,7 @@ export const remanufactureEndToEnd: EndToEndDomain = {
   addRecords,
   partyLists: { "core-deposits": "carol" },
   guide: "remanufacture",
+  stateCases: {
+    "core-deposits": { viewer: "carol", command: "service core", hasNoLinks: true, states: { HELD: "Waiting for a used unit" } },
+  },
 };

@@ -57,4 +57,8 @@ export const rewardsEndToEnd: EndToEndDomain = {
   commandsWithoutRecords: ["finance reward show"],
   tradeDemos: ["rewards"],
   guide: "rewards",
+  stateCases: {
+    "rewards": { viewer: "alice", command: "finance reward", states: { OPEN: "Open" } },
+    "reward-claims": { viewer: "cy", states: { PENDING: "Pending" } },
+  },
 };

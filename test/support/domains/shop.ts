@@ -10,4 +10,7 @@ export const shopEndToEnd: EndToEndDomain = {
   forms: [["/workshop/rate-card/new", "otto"]],
   publicLists: ["rate-cards"],
   commandsWithoutRecords: ["order mark-made", "order quote"],
+  stateCases: {
+    "rate-cards": { viewer: "mia", list: "/lists/rate-cards?role=everyone", states: { ACTIVE: "Taking orders" } },
+  },
 };

@@ -1,6 +1,7 @@
 import { durationInWords } from "@touchmark/client/text";
 import { offers } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
+import { offerState } from "./states.ts";
 
 export const offerList = entityList(offers, {
   title: "Offers",
@@ -9,7 +10,7 @@ export const offerList = entityList(offers, {
   statuses: { OPEN: "Open", CLOSED: "Closed" },
   columns: (out) => ({
     design: out.reference("Part or design", "vers", (it) => it.record.agreement.version),
-    status: out.text("Status", (it) => it.record.status).only("text"),
+    status: out.state(offerState, (it) => it.record).only("text"),
     machineModel: out.text("Machine model", (it) => it.record.machineModel).only("text"),
     leadTime: out.text("Lead time", (it) => durationInWords(it.record.leadTime)).wide(),
     expires: out.time("Expires", (it) => it.record.until, { isRelative: true }).wide(),
