@@ -28,6 +28,8 @@ export interface StateCase {
   readonly hasNoLinks?: boolean;
   /** The dashboard that shows some of the records. */
   readonly home?: string;
+  /** Compares only the records that the test creates, because the node does not list them. */
+  readonly isFollowedOnly?: boolean;
   /** Limits the case to some records, by the fields of their JSON. */
   includes?(fields: ReadonlyMap<string, unknown>): boolean;
   /** The states that its records reach: each as the CLI prints it, with its label on pages. */

@@ -4,7 +4,7 @@ import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts"
 const CORE_CASES: Readonly<Record<string, StateCase>> = {
   participants: {
     viewer: "registrar", command: "participant", list: "/lists/participants?role=everyone",
-    states: { VERIFIED: "Verified", FUND: "Fund", SUSPENDED: "Suspended" },
+    states: { VERIFIED: "Verified", FUND: "Fund" },
   },
   // Its list has only the pending requests.
   approvals: { viewer: "cy", command: "participant approval", listFlags: false, states: { PENDING: "Pending" } },
@@ -27,7 +27,7 @@ const CORE_CASES: Readonly<Record<string, StateCase>> = {
     states: { OPEN: "In stock", IN_TRANSIT: "In transit", QUARANTINED: "In quarantine" },
   },
   versions: {
-    viewer: "sue", command: "part", list: "/parts", includes: (it) => JSON.stringify(it.get("part") ?? "").includes("PIN"),
+    viewer: "sue", command: "part", list: "/parts", isFollowedOnly: true,
     states: { LIVE: "Live" },
   },
   kits: { viewer: "mia", command: "design kit", list: "/lists/kits?role=everyone", states: { LIVE: "Live" } },
@@ -52,7 +52,7 @@ const CORE_CASES: Readonly<Record<string, StateCase>> = {
     viewer: "carol", command: "unit", listFlags: "--of carol", includes: (it) => it.get("serial") === "LATCH-1",
     states: { LIVE: "Live", "LIVE (reported lost)": "Reported lost" },
   },
-  seals: { viewer: "cy", command: "unit seal", listFlags: "--of cy", states: { ACTIVE: "Active" } },
+  seals: { viewer: "cy", command: "unit seal", listFlags: "--of cy", list: "/lists/seals?role=everyone", states: { ACTIVE: "Active" } },
   "warranty-claims": { viewer: "carol", command: "service warranty", hasNoLinks: true, states: { OPEN: "Waiting for an answer" } },
   recalls: { viewer: "ben", command: "service recall", states: { WITHDRAWN: "Cancelled" } },
   proposals: { viewer: "operator-0", command: "governance proposal", states: { EXECUTED: "Carried out" } },

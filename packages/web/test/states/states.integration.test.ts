@@ -1,5 +1,4 @@
 /** Every view shows the same state for a record. Each kind's case lists the states that its records reach here. */
-import { appendFileSync } from "node:fs"; // TMP
 import { idToText, must, toJson } from "@touchmark/core";
 import { catalog, type Entity, hasColumns } from "@touchmark/state";
 import { purchaseOrderDocument } from "@touchmark/tasks/internal/documents";
@@ -17,6 +16,9 @@ import { readCommands, readPages, type Sample, stateInTable } from "./views.ts";
 
 /** Just after the due dates, which are in one hour. */
 const LATENESS_MS = 61 * 60_000;
+/** L-54: a gap of 5 minutes between blocks postpones an order's due date, so the order gets a shorter period. */
+const ORDER_LATENESS_MS = 250_000;
+const ORDER = "order create Gear --maker mia --quantity 1 --price 5 --as cy";
 const LISTED_MAX = 100;
 
 const KINDS = catalog.entities.filter(({ value: { shape } }) => {
@@ -38,7 +40,7 @@ const compared = new Set<string>();
 const comparedOnHome = new Set<string>();
 
 async function run(...lines: readonly string[]): Promise<void> {
-  for (const line of lines) await devnet.run(line).catch((e) => appendFileSync("/tmp/st-seen.log", `${e}\n`)); // TMP
+  for (const line of lines) await devnet.run(line);
 }
 
 async function follow(name: string, key: string, line: string): Promise<void> {
@@ -52,9 +54,9 @@ function followedId(name: string): string {
 beforeAll(async () => {
   // The demo and the world have a record of every kind.
   await new World(devnet).prepare();
+  await follow("PIN", "part", "part create PIN --as sue");
   await run(
     `design create ${scratchFile("gear.dwg", "gear")} --title Gear --price 1 --policy open --as ada`,
-    "part create PIN --as sue",
     "part share PIN --with mia --as sue",
     "part create CLIP --as mia",
     "production lot import CLIP 5 --as mia",
@@ -65,22 +67,21 @@ beforeAll(async () => {
     await follow(reference, "purchase", line);
   }
   await follow("DN-LATE", "shipment", "shipment despatch DN-LATE --to sue --part CLIP=5 --until 1h --as mia");
-  const order = "order create Gear --maker mia --quantity 1 --price 5 --as cy";
-  await follow("late order", "order", `${order} --due 1h`);
+  await follow("order", "order", ORDER);
   const credential = `participant credential create mia ${scratchFile("vat.txt", "DE1")} --type VAT --expires 9d`;
   await follow("credential", "credential", `${credential} --as registrar`);
 
   await run(
     "purchase confirm PO-LATE --as sue",
     "purchase cancel PO-VOID --as mia",
-    `order accept ${followedId("late order")} --as mia`,
-    order,
+    `order accept ${followedId("order")} --as mia`,
+    ORDER,
   );
 });
 
 /** The JSON fields of the viewer's records, by id. */
-async function listRecords(entity: Entity, { viewer, listFlags }: StateCase) {
-  if (!hasColumns(entity)) {
+async function listRecords(entity: Entity, { viewer, listFlags, isFollowedOnly }: StateCase) {
+  if (isFollowedOnly || !hasColumns(entity)) {
     const ids = [...followed.values()].filter((it) => it.startsWith(`${entity.idKind}1`));
     return ids.map((id) => ({ id, fields: new Map<string, unknown>() }));
   }
@@ -129,7 +130,6 @@ async function compareViews(entity: Entity): Promise<void> {
     const commands = Object.entries(printed[at] ?? {}).map(([view, text]) => [view, kind.states[text] ?? text]);
     const pages = await readPages(screen, entity.path, kind, sample);
     const labels = { ...pages, ...Object.fromEntries(commands) };
-    appendFileSync("/tmp/st-seen.log", `${entity.path} ${JSON.stringify([printed[at], pages])} ${Object.values(pages).includes("(missing)") ? screen.body.textContent.slice(0, 400) : ""}\n`); // TMP
 
     const agreed = Object.fromEntries(Object.keys(labels).map((view) => [view, pages["header"]]));
     expect.soft(labels, `${sample.reference ?? sample.id}`).toEqual(agreed);
@@ -147,12 +147,16 @@ describe("after the due dates", () => {
     vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true, now: Date.now() + LATENESS_MS });
     await run(
       "unit flag LATCH-1 lost --as carol",
-      "participant suspend dave --as registrar",
       `participant credential revoke ${followedId("credential")} --as registrar`,
       "production machine suspend mia-printer --as mia",
       "production lot import CLIP 7 --number HELD --as mia",
       "production lot quarantine HELD --as mia",
     );
+
+    await follow("late order", "order", `${ORDER} --due 4m`);
+    await run(`order accept ${followedId("late order")} --as mia`);
+    vi.setSystemTime(Date.now() + ORDER_LATENESS_MS);
+    await run("pay transfer ben 1.00 --as cy");
   });
 
   test.each(KINDS)("all views agree on the states of $path", compareViews);

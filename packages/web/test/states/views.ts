@@ -38,9 +38,13 @@ export async function readCommands(devnet: TestDevnet, kind: StateCase, sample: 
   return { show, list: stateInTable(await devnet.run(`${command} list ${listFlags} --as ${viewer}`), sample) };
 }
 
-async function firstBadge(screen: Screen, path: string, container: string): Promise<string | undefined> {
+/** The first badge in an element of a page. In a table's row, only the status column counts. */
+async function firstBadge(screen: Screen, path: string, selector: string): Promise<string | undefined> {
   await screen.show(h(Pages, {}), path);
-  return screen.body.querySelector(container)?.querySelector(".badge")?.textContent;
+  const element = screen.body.querySelector(selector);
+  const headers = [...(element?.closest("table")?.querySelectorAll("thead th") ?? [])];
+  const cell = element?.children[headers.findIndex((it) => it.textContent === "Status")];
+  return (cell ?? element)?.querySelector(".badge")?.textContent;
 }
 
 export async function readPages(screen: Screen, path: string, kind: StateCase, { id, status }: Sample) {
@@ -49,7 +53,7 @@ export async function readPages(screen: Screen, path: string, kind: StateCase, {
 
   const { list = `/lists/${path}?role=any&status=${kind.hasNoLinks ? status : "any"}` } = kind;
   if (list !== false) {
-    readings["row"] = (await firstBadge(screen, list, kind.hasNoLinks ? "tbody tr" : `tr:has(${link})`)) ?? MISSING;
+    readings["row"] = (await firstBadge(screen, list, kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(${link})`)) ?? MISSING;
   }
 
   // Home has only the records that need attention.

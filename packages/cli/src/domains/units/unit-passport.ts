@@ -65,6 +65,8 @@ import {
 } from "./authenticity-output.ts";
 import { laterLifeFields } from "./later-life.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
+import { shownState, stateText } from "@touchmark/tasks/internal/reads";
+import { flagBadge, unitState } from "@touchmark/tasks/internal/units";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
@@ -141,7 +143,7 @@ async function unitFields(
     "confidential results": (await confidentialValues(cli.client, results))?.[unit.serial],
     "failed because": await describeFailure(client, id, unit),
     gtin: await gtinText(client, id),
-    status: unit.status,
+    status: stateText(shownState(unitState.badges, unit.status, flagBadge(unit))),
     flag: unit.flag === "none" ? undefined : unit.flag,
     owner: await nameOf(unit.owner),
     custodian: await nameOf(unit.custodian),
