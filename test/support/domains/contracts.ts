@@ -43,6 +43,10 @@ export const contractsEndToEnd: EndToEndDomain = {
   commandsWithoutRecords: ["trade contract show"],
   guide: "contracts",
   stateCases: {
-    "contracts": { viewer: "cy", command: "trade contract", states: { OFFERED: "Offered", CANCELLED: "Cancelled" } },
+    contracts: {
+      viewer: "cy",
+      command: "trade contract",
+      states: { OFFERED: "Offered", CANCELLED: "Cancelled" },
+    },
   },
 };

@@ -43,6 +43,11 @@ export const financeEndToEnd: EndToEndDomain = {
   tradeDemos: ["chain-finance"],
   guide: "finance",
   stateCases: {
-    "advances": { viewer: "mia", command: "finance advance", hasNoLinks: true, states: { INVOICED: "Shortfall invoiced" } },
+    advances: {
+      viewer: "mia",
+      command: "finance advance",
+      hasNoLinks: true,
+      states: { INVOICED: "Shortfall invoiced" },
+    },
   },
 };

@@ -29,6 +29,11 @@ export const remanufactureEndToEnd: EndToEndDomain = {
   partyLists: { "core-deposits": "carol" },
   guide: "remanufacture",
   stateCases: {
-    "core-deposits": { viewer: "carol", command: "service core", hasNoLinks: true, states: { HELD: "Waiting for a used unit" } },
+    "core-deposits": {
+      viewer: "carol",
+      command: "service core",
+      hasNoLinks: true,
+      states: { HELD: "Waiting for a used unit" },
+    },
   },
 };

@@ -58,7 +58,7 @@ export const rewardsEndToEnd: EndToEndDomain = {
   tradeDemos: ["rewards"],
   guide: "rewards",
   stateCases: {
-    "rewards": { viewer: "alice", command: "finance reward", states: { OPEN: "Open" } },
+    rewards: { viewer: "alice", command: "finance reward", states: { OPEN: "Open" } },
     "reward-claims": { viewer: "cy", states: { PENDING: "Pending" } },
   },
 };

@@ -11,6 +11,10 @@ export const shopEndToEnd: EndToEndDomain = {
   publicLists: ["rate-cards"],
   commandsWithoutRecords: ["order mark-made", "order quote"],
   stateCases: {
-    "rate-cards": { viewer: "mia", list: "/lists/rate-cards?role=everyone", states: { ACTIVE: "Taking orders" } },
+    "rate-cards": {
+      viewer: "mia",
+      list: "/lists/rate-cards?role=everyone",
+      states: { ACTIVE: "Taking orders" },
+    },
   },
 };

@@ -11,7 +11,7 @@ import { idOf } from "../../../../test/support/ids.ts";
 import * as network from "../../src/network/network.ts";
 import * as chart from "../../src/ui/chart.tsx";
 import { Screen } from "../forms/screen.ts";
-import { CASES } from "./cases.ts";
+import { CASES, LOT_SIZES } from "./cases.ts";
 import { readCommands, readPages, type Sample, stateInTable } from "./views.ts";
 
 /** Just after the due dates, which are in one hour. */
@@ -59,19 +59,21 @@ beforeAll(async () => {
     `design create ${scratchFile("gear.dwg", "gear")} --title Gear --price 1 --policy open --as ada`,
     "part share PIN --with mia --as sue",
     "part create CLIP --as mia",
-    "production lot import CLIP 5 --as mia",
+    `production lot import CLIP ${LOT_SIZES.despatched} --number SENT --as mia`,
   );
 
   for (const reference of ["PO-LATE", "PO-OPEN", "PO-VOID"]) {
     const line = `purchase create ${reference} --from sue --line "sue/PIN=5 by 1h" --currency EUR --as mia`;
     await follow(reference, "purchase", line);
   }
-  await follow("DN-LATE", "shipment", "shipment despatch DN-LATE --to sue --part CLIP=5 --until 1h --as mia");
+  const despatch = `shipment despatch DN-LATE --to sue --part CLIP=${LOT_SIZES.despatched} --until 1h --as mia`;
+  await follow("DN-LATE", "shipment", despatch);
   await follow("order", "order", ORDER);
   const credential = `participant credential create mia ${scratchFile("vat.txt", "DE1")} --type VAT --expires 9d`;
   await follow("credential", "credential", `${credential} --as registrar`);
 
   await run(
+    `production lot import CLIP ${LOT_SIZES.inStock} --number KEPT --as mia`,
     "purchase confirm PO-LATE --as sue",
     "purchase cancel PO-VOID --as mia",
     `order accept ${followedId("order")} --as mia`,
@@ -127,7 +129,10 @@ async function compareViews(entity: Entity): Promise<void> {
   const screen = await openAs(kind.viewer);
 
   for (const [at, sample] of samples.entries()) {
-    const commands = Object.entries(printed[at] ?? {}).map(([view, text]) => [view, kind.states[text] ?? text]);
+    const commands = Object.entries(printed[at] ?? {}).map(([view, text]) => [
+      view,
+      kind.states[text] ?? text,
+    ]);
     const pages = await readPages(screen, entity.path, kind, sample);
     const labels = { ...pages, ...Object.fromEntries(commands) };
 
@@ -149,7 +154,7 @@ describe("after the due dates", () => {
       "unit flag LATCH-1 lost --as carol",
       `participant credential revoke ${followedId("credential")} --as registrar`,
       "production machine suspend mia-printer --as mia",
-      "production lot import CLIP 7 --number HELD --as mia",
+      `production lot import CLIP ${LOT_SIZES.held} --number HELD --as mia`,
       "production lot quarantine HELD --as mia",
     );
 

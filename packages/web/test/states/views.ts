@@ -19,7 +19,7 @@ export interface Sample {
 }
 
 /** What each view says, by the view's name. */
-export type Readings = Record<string, string>;
+type Readings = Record<string, string>;
 
 export function stateInTable(text: string, { id, reference }: Pick<Sample, "id" | "reference">): string {
   const lines = text.split("\n");
@@ -35,7 +35,10 @@ export async function readCommands(devnet: TestDevnet, kind: StateCase, sample: 
   const shown = await devnet.run(`${command} show ${sample.id} --as ${viewer}`);
   const show = STATE.exec(/^ *status {2,}(.*)$/m.exec(shown)?.[1] ?? "")?.[0] ?? MISSING;
   if (listFlags === false) return { show };
-  return { show, list: stateInTable(await devnet.run(`${command} list ${listFlags} --as ${viewer}`), sample) };
+  return {
+    show,
+    list: stateInTable(await devnet.run(`${command} list ${listFlags} --as ${viewer}`), sample),
+  };
 }
 
 /** The first badge in an element of a page. In a table's row, only the status column counts. */
@@ -49,11 +52,18 @@ async function firstBadge(screen: Screen, path: string, selector: string): Promi
 
 export async function readPages(screen: Screen, path: string, kind: StateCase, { id, status }: Sample) {
   const link = `a[href$="${id}"]`;
-  const readings: Readings = { header: (await firstBadge(screen, recordHref(id), ".page-header")) ?? MISSING };
+  const readings: Readings = {
+    header: (await firstBadge(screen, recordHref(id), ".page-header")) ?? MISSING,
+  };
 
   const { list = `/lists/${path}?role=any&status=${kind.hasNoLinks ? status : "any"}` } = kind;
   if (list !== false) {
-    readings["row"] = (await firstBadge(screen, list, kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(${link})`)) ?? MISSING;
+    readings["row"] =
+      (await firstBadge(
+        screen,
+        list,
+        kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(${link})`,
+      )) ?? MISSING;
   }
 
   // Home has only the records that need attention.

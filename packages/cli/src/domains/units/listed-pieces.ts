@@ -34,7 +34,8 @@ function listedPiece(item: SerialItem, owner: Id<"acct">, quality: string) {
     maker: idToText("acct", maker),
     owner: idToText("acct", owner),
   };
-  return { row, record };
+  // Only a unit can be reported lost or stolen.
+  return { row, record: { ...record, flag: "none" } };
 }
 
 function matches({ row, record }: ReturnType<typeof listedPiece>, { role, of, status }: Filter): boolean {

@@ -42,7 +42,9 @@ import {
   findConfidentialResults,
   nameSerials,
 } from "@touchmark/tasks/internal/production";
+import { shownState, stateText } from "@touchmark/tasks/internal/reads";
 import { usageFields } from "@touchmark/tasks/internal/service";
+import { flagBadge, unitState } from "@touchmark/tasks/internal/units";
 import { command, commands } from "../../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../../session/invocation.ts";
@@ -65,8 +67,6 @@ import {
 } from "./authenticity-output.ts";
 import { laterLifeFields } from "./later-life.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
-import { shownState, stateText } from "@touchmark/tasks/internal/reads";
-import { flagBadge, unitState } from "@touchmark/tasks/internal/units";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };

@@ -69,7 +69,7 @@ export const showContract = read({
     return {
       warnings: out.warnings((it) => it.warnings, "danger"),
       ...out.record(contracts, ({ id, contract }) => ({ id, record: contract })),
-      status: out.state(contractState, (it) => it),
+      status: out.state(contractState, (it) => it.contract),
       unit: out.reference("Unit", "unit", (it) => it.terms.unit),
       design: out.reference("Design", "vers", (it) => it.version).only("web", "json"),
       provider: out.participant("Provider", (it) => it.terms.provider),

@@ -3,4 +3,3 @@ export * from "./index.ts";
 export * from "./invoices.ts";
 export { readCreditCharge } from "./purchase-charges.ts";
 export * from "./reads.ts";
-export * from "./states.ts";

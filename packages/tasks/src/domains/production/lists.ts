@@ -65,7 +65,7 @@ export const machineList = entityList(machines, {
   }),
 });
 
-export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
+const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
   OPEN: ["In stock", "success"],
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
