@@ -73,6 +73,6 @@ export function inboxText(action: InboxAction): InboxText {
 /** Undefined for a kind of record that has no status. */
 export async function findStateRule({ path }: Pick<Entity, "path">): Promise<StateRule | undefined> {
   const owner = declared((it) => (it.entities?.includes(path) ? it : undefined));
-  const rules: StateRule[] = Object.values((await owner?.states?.()) ?? {});
+  const rules: StateRule[] = Object.values((await owner?.states?.())?.STATE_RULES ?? {});
   return rules.find((it) => it.entity.path === path);
 }

@@ -44,8 +44,8 @@ export interface Domain {
   load(): Promise<object>;
   /** The module that exports its reads and the lists of its entities. */
   reads?(): Promise<object>;
-  /** The module that exports the state rule of each of its entities that has a status, and nothing else. */
-  states?(): Promise<object>;
+  /** The state rule of each of its entities that has a status. */
+  states?(): Promise<{ readonly STATE_RULES: object }>;
   /** The API paths of the entities that the scope `NAME:read` covers. */
   readonly entities?: readonly string[];
   readonly records?: Readonly<Record<IdKind, RecordKind>>;

@@ -11,13 +11,13 @@ export const programmeState = statusRule(programmes, {
   REVOKED: ["Revoked", "danger"],
 });
 
-export const standardState = statusRule(standards, {
+const standardState = statusRule(standards, {
   CURRENT: ["Current", "success"],
   SUPERSEDED: ["Superseded", "neutral"],
   WITHDRAWN: ["Withdrawn", "neutral"],
 });
 
-export const accreditationState = statusRule(accreditations, {
+const accreditationState = statusRule(accreditations, {
   ACTIVE: ["Active", "success"],
   SUSPENDED: ["Suspended", "warning"],
   REVOKED: ["Revoked", "danger"],
@@ -31,3 +31,11 @@ export const certificateState = stateRule(certificates, {
   status: (it) => (it.revokedBy ? "REVOKED" : it.verdict),
   read: readCertificateState,
 });
+
+export const STATE_RULES = {
+  accreditationState,
+  auditState,
+  certificateState,
+  programmeState,
+  standardState,
+};

@@ -8,3 +8,5 @@ export const channelState = statusRule(channels, {
   CLOSED: ["Closed", "danger"],
   SETTLED: ["Settled", "neutral"],
 });
+
+export const STATE_RULES = { channelState };

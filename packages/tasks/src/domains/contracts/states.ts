@@ -11,3 +11,5 @@ export const contractState = statusRule(contracts, {
   CLOSED: ["Closed", "neutral"],
   CANCELLED: ["Cancelled", "neutral"],
 });
+
+export const STATE_RULES = { contractState };

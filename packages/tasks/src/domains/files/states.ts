@@ -20,3 +20,5 @@ export const fileState = stateRule(files, {
   status: (it) => it.status,
   exception: (it) => (it.status === "LIVE" && it.plainDigest ? ["Encrypted", "info"] : undefined),
 });
+
+export const STATE_RULES = { fileRequestState, fileState };

@@ -8,3 +8,5 @@ export const advanceState = statusRule(advances, {
   INVOICED: ["Shortfall invoiced", "warning"],
   CANCELLED: ["Cancelled", "neutral"],
 });
+
+export const STATE_RULES = { advanceState };

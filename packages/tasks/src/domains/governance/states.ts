@@ -9,3 +9,5 @@ export const proposalState = statusRule(proposals, {
   VETOED: ["Vetoed", "danger"],
   FAILED: ["Failed", "danger"],
 });
+
+export const STATE_RULES = { proposalState };

@@ -16,7 +16,9 @@ export const participantState = statusRule(participants, {
   FUND: ["Fund", "info"],
 });
 
-export const credentialState = statusRule(credentials, {
+const credentialState = statusRule(credentials, {
   VALID: ["Valid", "success"],
   REVOKED: ["Revoked", "danger"],
 });
+
+export const STATE_RULES = { approvalState, credentialState, participantState };

@@ -19,3 +19,5 @@ export const receivableState = stateRule(receivables, {
     return shownState(badges, status, owed?.status === "DEFAULTED" ? badges.DEFAULTED : undefined);
   },
 });
+
+export const STATE_RULES = { invoiceState, receivableState };

@@ -11,3 +11,5 @@ export const versionState = stateRule(designVersions, {
   // A part is not meant for the catalogue, so it is live although it is unlisted.
   status: ({ status, part }) => (part !== undefined && status === "UNLISTED" ? "LIVE" : status),
 });
+
+export const STATE_RULES = { versionState };

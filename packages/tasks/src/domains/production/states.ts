@@ -1,1 +1,3 @@
-export { jobState, lotState, machineState } from "./lists.ts";
+import { jobState, lotState, machineState } from "./lists.ts";
+
+export const STATE_RULES = { jobState, lotState, machineState };

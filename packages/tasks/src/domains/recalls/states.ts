@@ -6,3 +6,5 @@ export const recallState = stateRule(recalls, {
   status: (it) => it.status,
   exception: (it) => (it.status === "OPEN" && it.isSpreading ? ["Spreading", "danger"] : undefined),
 });
+
+export const STATE_RULES = { recallState };

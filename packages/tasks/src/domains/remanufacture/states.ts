@@ -8,3 +8,5 @@ export const coreDepositState = statusRule(coreDeposits, {
   REFUNDED: ["Refunded", "success"],
   FORFEITED: ["Kept by the seller", "neutral"],
 });
+
+export const STATE_RULES = { coreDepositState };

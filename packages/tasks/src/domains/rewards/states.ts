@@ -9,3 +9,5 @@ export const rewardClaimState = statusRule(rewardClaims, {
   REJECTED: ["Rejected", "danger"],
   LAPSED: ["Lapsed", "neutral"],
 });
+
+export const STATE_RULES = { rewardClaimState, rewardState };

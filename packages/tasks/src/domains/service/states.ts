@@ -11,3 +11,5 @@ export const warrantyClaimState = statusRule(warrantyClaims, {
   UNDECIDED: ["Undecided", "warning"],
   WITHDRAWN: ["Withdrawn", "neutral"],
 });
+
+export const STATE_RULES = { warrantyClaimState };

@@ -5,3 +5,5 @@ export const rateCardState = statusRule(rateCards, {
   ACTIVE: ["Taking orders", "success"],
   WITHDRAWN: ["Not taking orders", "neutral"],
 });
+
+export const STATE_RULES = { rateCardState };

@@ -1,7 +1,8 @@
 import { bids, offers, rfqs } from "@touchmark/state";
 import { statusRule } from "../../declarations/state-rule.ts";
+import { orderState } from "../../shared/trade/order-state.ts";
 
-export { orderState } from "../../shared/trade/order-state.ts";
+export { orderState };
 
 export const rfqState = statusRule(rfqs, {
   OPEN: ["Open", "info"],
@@ -24,3 +25,5 @@ export const offerState = statusRule(offers, {
   OPEN: ["Open", "info"],
   CLOSED: ["Closed", "neutral"],
 });
+
+export const STATE_RULES = { bidState, offerState, orderState, rfqState };

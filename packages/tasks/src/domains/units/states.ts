@@ -23,3 +23,5 @@ export const sealState = statusRule(seals, {
   TAMPERED: ["Tampered", "danger"],
   RETIRED: ["Retired", "neutral"],
 });
+
+export const STATE_RULES = { sealState, unitState };
