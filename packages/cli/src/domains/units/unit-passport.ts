@@ -42,7 +42,9 @@ import {
   findConfidentialResults,
   nameSerials,
 } from "@touchmark/tasks/internal/production";
+import { shownState, stateText } from "@touchmark/tasks/internal/reads";
 import { usageFields } from "@touchmark/tasks/internal/service";
+import { flagBadge, unitState } from "@touchmark/tasks/internal/units";
 import { command, commands } from "../../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../../session/invocation.ts";
@@ -141,7 +143,7 @@ async function unitFields(
     "confidential results": (await confidentialValues(cli.client, results))?.[unit.serial],
     "failed because": await describeFailure(client, id, unit),
     gtin: await gtinText(client, id),
-    status: unit.status,
+    status: stateText(shownState(unitState.badges, unit.status, flagBadge(unit))),
     flag: unit.flag === "none" ? undefined : unit.flag,
     owner: await nameOf(unit.owner),
     custodian: await nameOf(unit.custodian),
