@@ -1,6 +1,7 @@
 import "./styles/font.css";
 import "./styles/base.css";
 import "./styles/components.css";
+import { setNotation } from "@touchmark/client/text";
 import { render } from "preact";
 import { currentClient, loadAccount } from "./account/account.ts";
 import { registerDomains } from "./declarations/registry.ts";
@@ -14,12 +15,14 @@ import { App } from "./shell/app.tsx";
 import { keepLinksInChannel } from "./shell/channel-location.tsx";
 import { waitForDevnet } from "./shell/devnet-startup.tsx";
 import { watchDomains } from "./shell/watch-domains.ts";
+import { PAGE_NOTATION } from "./ui/notation.ts";
 import { ErrorNotice } from "./ui/states.tsx";
 import { applyTheme } from "./ui/theme.tsx";
 
 async function start(root: Element): Promise<void> {
   try {
     applyTheme();
+    setNotation(PAGE_NOTATION);
     await loadNetwork();
     await waitForDevnet(root);
     registerDomains(DOMAINS);

@@ -18,7 +18,7 @@ test("an overdraft is explained, a transfer heads the statement, and the stateme
   const { free, held } = await balanceOf(ivo);
   const page = await visit("/balances", "ivo");
   const overdraft = submitForm(page, "Send money", { Recipient: "carol", Amount: "99999999" });
-  await expect(overdraft).rejects.toThrow("This needs 99999999.00 EUR");
+  await expect(overdraft).rejects.toThrow("This needs 99,999,999.00 EUR");
   await button(page.locator(".action-dialog"), "Close").click();
   await page.getByLabel("Amount").fill("1.07");
   await press(page, "Continue");

@@ -107,7 +107,7 @@ test("a dropped file is published without sending its plaintext, a maker pays to
   });
   await press(page, "Publish");
   await page.getByAltText(`Picture of ${title}`).waitFor();
-  await page.getByText(/width: 9.8 ?mm to 10.2 ?mm/).waitFor();
+  await page.getByText(/width: 9.8\smm to 10.2\smm/).waitFor();
 
   const wasSent = (text: string) =>
     sent.some((it) => it.includes(text) || it.includes(Buffer.from(text).toString("hex")));

@@ -74,7 +74,7 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
     "Only a check of its chip shows",
     "ada",
     "MK4",
-    "20 g",
+    "20\u00a0g",
     "Produced by sue",
     "Seal activated",
   ])
@@ -102,7 +102,7 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   await button(page, "Print certificate").click();
   await page.emulateMedia({ media: "print" });
   expect((await page.locator("body").innerText()).trim()).toMatch(
-    /^Product certificate.*Records verified, item not checked.*20 g/s,
+    /^Product certificate.*Records verified, item not checked.*20\sg/s,
   );
 });
 

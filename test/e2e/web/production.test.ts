@@ -255,7 +255,7 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await page.getByText("The camera is not available").waitFor();
   await page.evaluate(HOLD_UP_LABEL);
   await button(page, "Use the camera").click();
-  await page.getByText(`100pcs of ${name}`).waitFor();
+  await page.getByText(`100 pcs of ${name}`).waitFor();
   await button(page, "Accept the pallet").click();
   await page.keyboard.type(`]C100${ssccs[1]}\n`);
   await button(page, "Report a difference").click();
@@ -264,7 +264,7 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await button(page, "Accept the rest").click();
   await page.reload();
   await press(page, "Finish the receipt");
-  await page.getByRole("cell", { name: "100pcs missing, 1pcs damaged" }).waitFor();
+  await page.getByRole("cell", { name: "100 pcs missing, 1 pcs damaged" }).waitFor();
   await checkLayout(page, "received shipment");
   await button(page, "Print labels").click();
   const [labels] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);

@@ -98,7 +98,7 @@ test("after a reload, staff see the expected lines of an order and the outside s
 
   await page.goto("/receive");
   const expected = page.locator(".row-between", { hasText: `PO-${part} from Rhein Stahl` });
-  await expectVisible(expected.getByText(`100kg of ${part}`));
+  await expectVisible(expected.getByText(`100 kg of ${part}`));
   await checkLayout(page, "expected goods");
   await expected.getByRole("link", { name: "Receive" }).click();
   await fill(page, { Arrived: "60", "Supplier's batch": "HEAT-60" });

@@ -69,7 +69,10 @@ test("an order past its due date says that it is late, and when the buyer is ref
   await page.getByRole("heading", { name: "The maker has accepted the order" }).waitFor();
   const notice = page.locator(".notice", { hasText: "This order is late" });
   await notice.waitFor();
-  expect(await notice.innerText()).toMatch(/not shipped by \d{4}-.*, 20\.00 EUR is refunded at that time/);
+  expect(await notice.innerText()).toMatch(
+    /not shipped by \d+ \w+ \d{4}.*: The buyer is refunded 20\.00 EUR/,
+  );
+  expect((await page.locator("main").innerText()).match(/The buyer pays nothing/g)).toHaveLength(1);
   await expectVisible(page.getByText("Late", { exact: true }));
   await checkBothWidths(page, "late order");
 

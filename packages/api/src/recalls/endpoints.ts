@@ -67,6 +67,17 @@ const warning = tuple({
 });
 export type Warning = ValueOf<typeof warning>;
 
+/** The kind of warning for each cause of a mark. */
+export const WARNING_KINDS = {
+  recall: "recalled",
+  block: "blocked",
+  failure: "inspectionFailed",
+  breach: "transportBreach",
+  readings: "readingsPending",
+  seal: "sealCompromised",
+  correction: "suspectMaterial",
+} as const;
+
 const WARNED_ID = "(?:vers|lot|unit)1[a-z0-9]{38}";
 
 export const listWarnings = get("/v1/warnings", {

@@ -7,6 +7,7 @@ export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from 
 export * from "./gtin-text.ts";
 export * from "./measurements.ts";
 export { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "./money.ts";
+export * from "./notation.ts";
 export * from "./operation-text.ts";
 export { otherwiseText, settlementText } from "./order-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";

@@ -6,6 +6,7 @@
 import { Quantity, utf8ToBytes } from "@touchmark/core";
 import type { MeterValues } from "@touchmark/state";
 import { type ClientError, ContentError } from "../errors.ts";
+import { currentNotation } from "./notation.ts";
 
 /** The value is `digits` × 10^-`decimals` of `unit`. The unit is empty if the text had none. */
 export interface Measurement {
@@ -217,7 +218,14 @@ export function formatMeasurement(value: number, unit: string): string {
 
 /** For example "143 mm" for 143000 um. */
 export function quantityText(value: number, unit: string): string {
-  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
+  const { name, decimals } = displayUnitOf(value, unit);
+  const number = currentNotation().number(decimalText(BigInt(value), decimals));
+  return name === "" ? number : `${number}\u00a0${name}`;
+}
+
+/** For a text that commands and pages share: "1200pcs" in a command, and "1,200 pcs" on a page. */
+export function formatQuantity(value: number, unit: string): string {
+  return currentNotation().hasSpaceBeforeUnit ? quantityText(value, unit) : formatMeasurement(value, unit);
 }
 
 /** A number that can be summed: unlike in `formatMeasurement`, the unit does not depend on the value. */

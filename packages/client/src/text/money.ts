@@ -1,6 +1,8 @@
 /** Decimal money. The ledger counts minor units, such as cents. */
+
 import { Amount } from "@touchmark/core";
 import { InputError } from "../errors.ts";
+import { currentNotation } from "./notation.ts";
 
 export interface CurrencyFormat {
   readonly code: string;
@@ -40,7 +42,11 @@ export function formatDecimal(minorUnits: number, decimals: number): string {
   return `${minorUnits < 0 ? "-" : ""}${digits.slice(0, point)}${fraction}`;
 }
 
-/** Formats minor units with the currency code, such as "2.50 EUR". */
-export function formatMoney(minorUnits: number, { code, decimals }: CurrencyFormat): string {
-  return `${formatDecimal(minorUnits, decimals)} ${code}`;
+/** Formats minor units for people, such as "1200.50 EUR" in a command and "1,200.50 EUR" on a page. */
+export function formatMoney(
+  minorUnits: number,
+  { code, decimals }: CurrencyFormat,
+  formatNumber = currentNotation().number,
+): string {
+  return `${formatNumber(formatDecimal(minorUnits, decimals))} ${code}`;
 }

@@ -43,7 +43,9 @@ export function otherwiseText(order: Order, otherwise: Otherwise, money: FormatM
       return "The order is cancelled, and the buyer is refunded.";
     case "overdue": {
       const outcome = settlementText(order, otherwise.settlement, money);
-      return `A notice starts. It ends with this outcome, unless a party disputes it: ${outcome}`;
+      const { refund } = otherwise;
+      const start = refund > 0 ? `The buyer is refunded ${money(refund)}, and a notice` : "A notice";
+      return `${start} starts. It ends with this outcome, unless a party disputes it: ${outcome}`;
     }
     case "settle":
       return `${CAUSES[otherwise.cause]} ${settlementText(order, otherwise.settlement, money)}`;

@@ -8,6 +8,7 @@ import {
   formatDecimal,
   formatMeasurement,
   formatMoney,
+  formatQuantity,
   quantityText,
   shortIdText,
   timeToText,
@@ -233,7 +234,11 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
       isNumber: true,
       schema: () => TEXT,
       json: (it) => formatMeasurement(...it),
-      part: (it) => plain(quantityText(...it), formatMeasurement(...it)),
+      part: (it): Value => ({
+        kind: "text",
+        shown: quantityText(...it),
+        text: ({ isCsv }) => (isCsv ? formatMeasurement : formatQuantity)(...it),
+      }),
     });
   }
 

@@ -1,5 +1,5 @@
 /** Runs a task for a user interface, and renders the outputs that it declares. */
-import { timeToText } from "@touchmark/client/text";
+import { formatTimestamp } from "@touchmark/client/text";
 import { must } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Fields } from "../runtime/field.ts";
@@ -52,7 +52,7 @@ async function detailsOf(
   for (const { label, part, note } of partsIn(outputs, "text", data)) {
     const name = label.toLowerCase();
     if (part.kind === "time") {
-      details[name] = timeToText(part.time);
+      details[name] = formatTimestamp(part.time);
     } else if (part.kind === "list" && part.items.every((it) => it.kind === "text")) {
       details[name] = await Promise.all(part.items.map((it) => it.text({ client })));
     } else if ("text" in part) {

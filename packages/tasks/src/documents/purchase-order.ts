@@ -1,6 +1,6 @@
 /** The order that a buyer sends to its supplier. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, formatMoney } from "@touchmark/client/text";
+import { formatMoney, formatQuantity } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
 import type { Parties } from "@touchmark/standards/parties";
 import { isPurchaseOpen, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
@@ -51,7 +51,7 @@ function returnTables(lines: readonly OrderedLine[], { items }: PurchaseReturns)
     rows: lines.map(({ line, part, unit, quantity, received, returned, outstanding }) => [
       `${line}`,
       part,
-      ...[quantity, received, returned, outstanding].map((it) => formatMeasurement(it, unit)),
+      ...[quantity, received, returned, outstanding].map((it) => formatQuantity(it, unit)),
     ]),
   };
 
@@ -68,7 +68,7 @@ function returnTables(lines: readonly OrderedLine[], { items }: PurchaseReturns)
       item.shipment.record.reference,
       formatDay(item.shipment.record.despatchedAt),
       describeReturn(item),
-      formatMeasurement(item.quantity, item.unit),
+      formatQuantity(item.quantity, item.unit),
     ]),
   };
   return [deliveries, returns];
@@ -91,7 +91,7 @@ export async function purchaseOrderDocument(
       `${it.line}`,
       await withPartName(client, it.part, it.version),
       formatDay(it.dueAt),
-      formatMeasurement(it.quantity, unit) + (max ? `\nup to ${formatMeasurement(max, unit)}` : ""),
+      formatQuantity(it.quantity, unit) + (max ? `\nup to ${formatQuantity(max, unit)}` : ""),
       // The VAT gets a line of its own.
       it.price?.replace(/ (?=\+|incl)/, "\n") ?? "",
       shown === undefined ? "" : formatMoney(shown, currency),

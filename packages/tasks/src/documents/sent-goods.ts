@@ -1,4 +1,4 @@
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import type { Table } from "./pdf.ts";
 
 const QUANTITY_WIDTH = 0.14;
@@ -30,8 +30,8 @@ export function sentGoodsTable(columns: Table["columns"], goods: readonly SentGo
     ],
     rows: goods.map((it) => [
       ...it.cells,
-      formatMeasurement(it.sent, it.unit),
-      ...changes.map(({ name }) => (it[name] ? formatMeasurement(it[name], it.unit) : "")),
+      formatQuantity(it.sent, it.unit),
+      ...changes.map(({ name }) => (it[name] ? formatQuantity(it[name], it.unit) : "")),
     ]),
   };
 }

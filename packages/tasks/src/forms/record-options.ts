@@ -19,7 +19,7 @@ import {
   quantityText,
   shortIdText,
 } from "@touchmark/client/text";
-import { type IdKind, idToText, MILLISECOND, must, toId } from "@touchmark/core";
+import { type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   designs,
   designVersions,
@@ -45,6 +45,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { formatDay } from "../runtime/summary.ts";
 import { PartnerList } from "../shared/files/partner-list.ts";
 import { dealFacts } from "../views/inbox-text.ts";
 import { recordTitle } from "../views/record-text.ts";
@@ -61,7 +62,6 @@ const OPTIONS_MAX = 8;
 /** Each candidate costs a proof. The user types more to find a record beyond these. */
 const CANDIDATES_MAX = 40;
 const PARTICIPANTS_MAX = 200;
-const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
 
 type Row = Pick<FoundRecord, "id"> & Partial<FoundRecord>;
 
@@ -71,7 +71,7 @@ function queryOf(text: string): string | undefined {
 
 function optionOf({ id, name, title, status, createdAt }: Row, facts: readonly string[]): PickerOption {
   const label = name || title || shortIdText(id);
-  const day = createdAt && DAY_FORMAT.format(Number(createdAt / MILLISECOND));
+  const day = createdAt && formatDay(createdAt);
   const details = [title !== label && title, ...facts, status?.toLowerCase().replaceAll("_", " "), day];
   return { value: id, label, facts, detail: [...new Set(details)].filter(Boolean).join(" · ") };
 }

@@ -3,6 +3,7 @@
 import { formatShare } from "@touchmark/client/files";
 import {
   durationInWords,
+  formatDate,
   formatMoney,
   formatUnit,
   quantityText,
@@ -22,7 +23,7 @@ import {
 import { designVersions, LOGGER_DECIMALS, unitPrice } from "@touchmark/state";
 import { fieldLabel } from "../records/field-labels.ts";
 import { operationName } from "../records/record-names.ts";
-import { formatDate, formatDeadline, type SummaryLine } from "../runtime/summary.ts";
+import { formatDeadline, type SummaryLine } from "../runtime/summary.ts";
 import { describePrice, purchaseCurrency, WITH_VAT } from "../shared/purchasing/prices.ts";
 import { currencyOf, goodsOf, nearestRecord, required, type Scope, scopeOf, unitOf } from "./scope.ts";
 import { quoted, type Subjects, unlessUnreadable, withBatch } from "./subjects.ts";

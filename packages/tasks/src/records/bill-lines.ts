@@ -2,7 +2,7 @@
 
 import { ignoreDenial } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
-import { formatMeasurement } from "@touchmark/client/text";
+import { currentNotation, formatQuantity } from "@touchmark/client/text";
 import { bytesToKey, type Id, must, type Nanos } from "@touchmark/core";
 import {
   type BillLine,
@@ -92,7 +92,7 @@ export async function readBill(client: TaskClient, id: Id<"vers">): Promise<Bill
 /** For example "2", or "1m to 1.2m per 10 (optional)". */
 export function lineQuantityText({ min, max, per, unit, isOptional }: NamedLine): string {
   const bounds = [...new Set([min, max])].map((it) =>
-    unit === PIECES ? `${it}` : formatMeasurement(it, unit),
+    unit === PIECES ? currentNotation().number(`${it}`) : formatQuantity(it, unit),
   );
   return `${bounds.join(" to ")}${per === 1 ? "" : ` per ${per}`}${isOptional ? " (optional)" : ""}`;
 }

@@ -3,16 +3,14 @@
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
-import { formatMeasurement, parseGtinReference, shortId, timeToText } from "@touchmark/client/text";
 import {
-  fromBech32m,
-  type Id,
-  type IdKind,
-  idFromText,
-  isRejection,
-  MILLISECOND,
-  toId,
-} from "@touchmark/core";
+  formatDate,
+  formatQuantity,
+  formatTimestamp,
+  parseGtinReference,
+  shortId,
+} from "@touchmark/client/text";
+import { fromBech32m, type Id, type IdKind, idFromText, isRejection, toId } from "@touchmark/core";
 import {
   batches,
   designs,
@@ -241,7 +239,7 @@ async function listChoices<Kind extends IdKind, V>(
     const parts = [shortId(kindOf(entity), id)];
     if (typeof fields["status"] === "string") parts.push(fields["status"]);
     const { left, unit } = fields;
-    if (typeof left === "number" && typeof unit === "string") parts.push(formatMeasurement(left, unit));
+    if (typeof left === "number" && typeof unit === "string") parts.push(formatQuantity(left, unit));
     for (const field of PARTY_FIELDS) {
       const party: unknown = fields[field] ?? (entity.idKind === "ordr" && Object(fields["terms"])[field]);
       if (party instanceof Uint8Array) {
@@ -262,7 +260,7 @@ async function describeBatch(client: TaskClient, id: Id<"lot">): Promise<readonl
   const batch = await client.get(batches, first);
   if (batch === undefined) return [];
   const verb = batch.origin === "imported" ? "received from outside" : "made";
-  const day = timeToText(batch.madeOn).slice(0, "YYYY-MM-DD".length);
+  const day = formatDate(batch.madeOn);
   const part = (await recordName(client, "vers", batch.version, undefined)) ?? shortId("vers", batch.version);
   return [part, `${verb} by ${await participantName(client, batch.maker)} on ${day}`];
 }
@@ -280,7 +278,7 @@ async function describeVersion(client: TaskClient, id: Id<"vers">): Promise<read
   const { design, price, currency, claimedAt } = await client.require(designVersions, id);
   const { owner: ownerId } = await client.require(designs, design);
   const owner = await participantName(client, ownerId);
-  const published = new Date(Number(claimedAt / MILLISECOND)).toISOString().replace(/\.\d+/, "");
+  const published = formatTimestamp(claimedAt);
   return [`by ${owner}`, `royalty ${await client.money(price, currency)}`, `published ${published}`];
 }
 

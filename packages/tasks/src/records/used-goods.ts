@@ -1,7 +1,7 @@
 /** The goods that operations send or consume, their warnings, and the acknowledgement that those need. */
 
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { printable, shortId } from "@touchmark/client/text";
+import { formatDate, printable, shortId } from "@touchmark/client/text";
 import { decode, equalBytes, type Id, idToText, isRejection, must } from "@touchmark/core";
 import {
   acknowledgementOfUnit,
@@ -22,7 +22,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
-import { formatDate, type Summary } from "../runtime/summary.ts";
+import type { Summary } from "../runtime/summary.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { namedUnits } from "./production-names.ts";
 import { describeWarning, readWarnings, warningsOf } from "./warnings.ts";

@@ -52,7 +52,7 @@ export function warningsOf(warnings: readonly Warning[], ids: readonly string[])
 }
 
 /** For example "Recalled: May crack in frost". */
-export function describeWarning({ kind, detail }: Warning): string {
+export function describeWarning({ kind, detail }: Pick<Warning, "kind" | "detail">): string {
   return `${WARNING_LABELS[kind]}: ${detail}`;
 }
 

@@ -1,3 +1,4 @@
+import { currentNotation } from "@touchmark/client/text";
 import { MILLISECOND, type Nanos } from "@touchmark/core";
 
 /** What the user agrees to before money moves. */
@@ -30,9 +31,9 @@ export async function moneyLine(
   return { label, value: await client.money(amount, currency) };
 }
 
-/** For example "2027-01-31 12:00:00 UTC". */
+/** For example "2027-01-31 12:00:00 UTC" in a command, and "31 Jan 2027, 12:00" on a page. */
 export function formatDeadline(time: Nanos): string {
-  return `${new Date(Number(time / MILLISECOND)).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+  return currentNotation().deadline(time);
 }
 
 /** The date in the user's time zone, for example "31 Jan 2027". */
@@ -43,9 +44,4 @@ export function formatDay(time: Nanos): string {
 /** For example "1 unit" or "3 units". */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;
-}
-
-/** A time of day matters for a deadline, but not for the date of goods. */
-export function formatDate(time: Nanos): string {
-  return formatDeadline(time).slice(0, "YYYY-MM-DD".length);
 }

@@ -1,7 +1,7 @@
 /** Records and events in plain words. */
 
 import { ignoreDenial } from "@touchmark/client";
-import { entityOfId, formatMeasurement } from "@touchmark/client/text";
+import { entityOfId, formatQuantity } from "@touchmark/client/text";
 import { toDigest, toId, toJson } from "@touchmark/core";
 import { isCurrencyCode, type Named, publicLots, registry } from "@touchmark/state";
 import { DOMAINS, declared } from "../domains.ts";
@@ -57,7 +57,7 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
   return QUANTITY_FIELDS.flatMap((name) => {
     const value = fields[name];
     if (typeof value !== "number" || value === 0 || typeof unit !== "string") return [];
-    return `${formatMeasurement(value, unit)}${name === "quantity" ? totalSuffix : ` ${name}`}`;
+    return `${formatQuantity(value, unit)}${name === "quantity" ? totalSuffix : ` ${name}`}`;
   });
 }
 

@@ -2,8 +2,8 @@ import type { ActivityPeriod, ActivityResponse } from "@touchmark/api";
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
+import { dateOf } from "../ui/notation.ts";
 import { countOf } from "../ui/text.ts";
-import { dateOf } from "../ui/time.tsx";
 import { formatNanos, NANOS_PER_MS } from "./format.ts";
 
 export const PERIODS = [

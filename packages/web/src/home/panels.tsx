@@ -1,4 +1,5 @@
 /** The parts of a dashboard. Each renders nothing if the reader's role does not cover its data. */
+
 import { DASHBOARD_DAYS, type DashboardListName, type DashboardRow, type Metric } from "@touchmark/api";
 import { formatUnit } from "@touchmark/client/text";
 import {
@@ -16,6 +17,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { DAY_MS } from "../domains/payments/earnings-summary.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
+import { MEASURES } from "../records/measures.ts";
 import { recordPath } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
@@ -24,8 +26,9 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card, Stat } from "../ui/card.tsx";
 import { type ChartSeries, TimeChart } from "../ui/chart.tsx";
 import { Select } from "../ui/forms/fields.tsx";
+import { dateOf } from "../ui/notation.ts";
 import { countOf, formatCount } from "../ui/text.ts";
-import { dateOf, Time } from "../ui/time.tsx";
+import { Time } from "../ui/time.tsx";
 
 export type Panel = (figures: Figures) => ComponentChildren;
 
@@ -125,6 +128,17 @@ export function dailyChart(title: string, metric: Metric, description = "For eac
   );
 }
 
+type NamedMetric = Metric & keyof typeof MEASURES;
+
+export function measureStat(metric: NamedMetric): Panel {
+  return totalStat(MEASURES[metric].name, metric);
+}
+
+export function measureChart(metric: NamedMetric, remark = ""): Panel {
+  const { name, definition } = MEASURES[metric];
+  return dailyChart(name, metric, definition + remark);
+}
+
 export const yieldChart: Panel = (figures) => (
   <DailyChart
     figures={figures}
@@ -139,11 +153,7 @@ export const salesChart: Panel = (figures) => {
   const unpriced = total(daysOf(figures, "unpriced"));
   const gap =
     unpriced === 0 ? "" : `. This leaves out ${countOf(unpriced, "item")} with a hidden price or none.`;
-  return dailyChart(
-    "Sales",
-    "sales",
-    `Completed orders and accepted goods, less credit notes, without shipping or VAT that was added to a price${gap}`,
-  )(figures);
+  return measureChart("sales", gap)(figures);
 };
 
 interface ListOptions {

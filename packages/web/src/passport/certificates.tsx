@@ -1,5 +1,5 @@
 import type { PassportCertificate, Product } from "@touchmark/client/light";
-import { formatMeasurement, shortId } from "@touchmark/client/text";
+import { quantityText, shortId } from "@touchmark/client/text";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -53,7 +53,7 @@ export function Certificate({ record, standard, issuer, status, covers }: Passpo
         .
       </p>
       {values.length > 0 && (
-        <Details items={values.map((it) => [it.code, formatMeasurement(it.value, it.unit)])} />
+        <Details items={values.map((it) => [it.code, quantityText(it.value, it.unit)])} />
       )}
     </div>
   );

@@ -1,5 +1,5 @@
 import type { PassportInspection, Product } from "@touchmark/client/light";
-import { formatMeasurement } from "@touchmark/client/text";
+import { quantityText } from "@touchmark/client/text";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
@@ -82,7 +82,7 @@ function Results({ results }: Pick<PassportInspection, "results">) {
 }
 
 function Tolerance({ code, lower, upper, unit, value, isWithin }: PassportInspection["results"][number]) {
-  const format = (it: number) => formatMeasurement(it, unit).replace(/\d(?=[^\d.])/, "$& ");
+  const format = (it: number) => quantityText(it, unit);
   const fraction = upper === lower ? 0.5 + Math.sign(value - lower) : (value - lower) / (upper - lower);
   const position = Math.min(100 - EDGE, Math.max(EDGE, BAND_START + BAND_WIDTH * fraction));
   const description = `${isWithin ? "Within" : "Outside"} the tolerance of ${format(lower)} to ${format(upper)}`;

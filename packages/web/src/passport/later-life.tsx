@@ -7,8 +7,9 @@ import {
 } from "@touchmark/client/light";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
+import { dateOf } from "../ui/notation.ts";
 import { capitalize } from "../ui/text.ts";
-import { dateOf, Time } from "../ui/time.tsx";
+import { Time } from "../ui/time.tsx";
 import { Party } from "./party.tsx";
 
 const MEANINGS = {

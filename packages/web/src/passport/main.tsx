@@ -1,7 +1,7 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
 
 import { DELIVERY_PREFIX, subjectToText } from "@touchmark/client/light";
-import { digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, setNotation } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
@@ -10,6 +10,7 @@ import { loadNetwork, network, nodeUrl } from "../network/network.ts";
 import { subjectWithOwnScan } from "../network/own-scan.ts";
 import { tapInAddress } from "../network/tap-address.ts";
 import { Card } from "../ui/card.tsx";
+import { PAGE_NOTATION } from "../ui/notation.ts";
 import { ErrorNotice } from "../ui/states.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
@@ -70,6 +71,7 @@ async function content() {
 }
 
 applyTheme();
+setNotation(PAGE_NOTATION);
 const root = document.getElementById("root") ?? document.body;
 if (tapInAddress() !== undefined) {
   const checking = <Checking />;

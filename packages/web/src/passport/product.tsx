@@ -9,7 +9,7 @@ import {
   type Product,
   type RelatedUnit,
 } from "@touchmark/client/light";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { formatDate, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
@@ -148,11 +148,7 @@ export function Origin({ product }: { readonly product: Product }) {
         items={[
           [
             "Made on",
-            isRestricted || batch ? (
-              timeToText(unit.madeOn).split("T")[0]
-            ) : (
-              <Time value={madeAt ?? unit.madeOn} />
-            ),
+            isRestricted || batch ? formatDate(unit.madeOn) : <Time value={madeAt ?? unit.madeOn} />,
           ],
           ["Name at production", formerPartName(record, unit)],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],

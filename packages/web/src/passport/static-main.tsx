@@ -1,16 +1,18 @@
 /** The static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
+
 import {
   parsePassportSubject,
   STATIC_CONFIG_ID,
   type StaticPassportConfig,
   staticPassportConfig,
 } from "@touchmark/client/light";
-import { digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, setNotation } from "@touchmark/client/text";
 import { fromJson, idToText, isRejection } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { withTrustStore } from "../network/trust-store.ts";
+import { PAGE_NOTATION } from "../ui/notation.ts";
 import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { DisclosurePage } from "./disclosure-page.tsx";
@@ -70,6 +72,7 @@ const pinned = fromJson(
   JSON.parse(document.getElementById(STATIC_CONFIG_ID)?.textContent ?? "null"),
 );
 applyTheme();
+setNotation(PAGE_NOTATION);
 render(
   <Frame>
     {isRejection(pinned) ? (

@@ -1,5 +1,5 @@
 import type { PassportEvent, Product } from "@touchmark/client/light";
-import { formatMeasurement, timeToText } from "@touchmark/client/text";
+import { formatDate, quantityText } from "@touchmark/client/text";
 import { isEventName, type ThreadEventName } from "@touchmark/state";
 import { Lock } from "lucide-preact";
 import type { Tone } from "../ui/badge.tsx";
@@ -88,7 +88,7 @@ function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   if (isEventName(kind, "warranty.started")) return `Owed by ${fields.warrantor}`;
   if (isEventName(kind, "unit.accepted")) return `From ${from} to ${to}`;
   if (measured !== undefined) {
-    return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields.in ?? "")).join(" to ")}`;
+    return `${humanize(measured)} ${[min, max].map((it) => quantityText(Number(it), fields.in ?? "")).join(" to ")}`;
   }
   if (by !== undefined) return `By ${by}`;
   return slot === undefined ? how && humanize(how) : `In the slot "${slot}"`;
@@ -110,7 +110,7 @@ export function Timeline({
             <strong>
               Made in batch <bdi>{batch.number}</bdi>
             </strong>
-            <p class="muted">{timeToText(batch.madeOn).split("T")[0]}</p>
+            <p class="muted">{formatDate(batch.madeOn)}</p>
           </li>
         )}
         {events.map((event) => {

@@ -5,7 +5,6 @@ import type { ChainNode, Movement } from "@touchmark/tasks/internal/production";
 import { Box, Boxes, Building2, Cog, Factory, Layers, Lock, Truck } from "lucide-preact";
 import { recordPath } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
-import { formatCount } from "../ui/text.ts";
 
 export const KINDS = {
   supplier: { icon: Factory, plural: "suppliers" },
@@ -25,7 +24,7 @@ export function totalText(amounts: readonly Pick<Movement, "quantity" | "unit">[
     Map.groupBy(known, (it) => it.unit ?? ""),
     ([unit, all]) => {
       const total = all.reduce((sum, it) => sum + (it.quantity ?? 0), 0);
-      return quantityText(total, unit).replace(/^\d+/, (it) => formatCount(Number(it)));
+      return quantityText(total, unit);
     },
   ).join(" + ");
 }

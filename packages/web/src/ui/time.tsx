@@ -1,14 +1,7 @@
 import { exactTimeText } from "@touchmark/client/text";
 import type { Nanos } from "@touchmark/core";
+import { dateOf, localDay, localTime } from "./notation.ts";
 
-const NANOS_PER_MS = 1_000_000n;
-const ABSOLUTE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "short" });
-const DATE = new Intl.DateTimeFormat("en-GB", {
-  weekday: "short",
-  day: "numeric",
-  month: "short",
-  year: "numeric",
-});
 const RELATIVE = new Intl.RelativeTimeFormat("en-GB");
 /** A unit is used once the distance is twice its length. */
 const UNIT_SECONDS = [
@@ -18,10 +11,6 @@ const UNIT_SECONDS = [
   ["hour", 3_600],
   ["minute", 60],
 ] as const;
-
-export function dateOf(time: Nanos): Date {
-  return new Date(Number(time / NANOS_PER_MS));
-}
 
 function relativeText(date: Date): string {
   const seconds = (date.getTime() - Date.now()) / 1_000;
@@ -41,7 +30,7 @@ export function Time({ value, relative, isDate }: TimeProps) {
   const date = dateOf(value);
   return (
     <time dateTime={date.toISOString()} title={date.toUTCString()} data-csv={exactTimeText(value)}>
-      {relative ? relativeText(date) : (isDate ? DATE : ABSOLUTE).format(date)}
+      {relative ? relativeText(date) : (isDate ? localDay : localTime)(value)}
     </time>
   );
 }

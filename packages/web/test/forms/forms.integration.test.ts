@@ -6,16 +6,21 @@ import type { Entries } from "@touchmark/tasks";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts";
+import * as account from "../../src/account/account.ts";
 import { ProposalPrompt } from "../../src/domains/governance/proposal-prompt.tsx";
+import { PassportButton } from "../../src/records/passport-link.tsx";
 import { Navigation } from "../../src/shell/navigation.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
+import * as charts from "../../src/ui/chart.tsx";
+import { History } from "../../src/views/history.tsx";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { MORE_STATES, previewOffers } from "./offers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
+import { strayFormats } from "./stray-formats.ts";
 import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
 
 const devnet = await inProcessDevnet("manufacturing");
@@ -76,7 +81,7 @@ test("the list of parts leads to a part's page, with its bill and its tasks", as
     h("div", {}, menu, h(Pages, {})),
     screen.body.querySelector("td a")?.getAttribute("href") ?? "",
   );
-  expect(screen.body.textContent).toMatch(/BRK-7.*New revision.*steel90g/);
+  expect(screen.body.textContent).toMatch(/BRK-7.*New revision.*steel90\sg/);
   expect(screen.body.querySelector("#navigation [aria-current]")?.textContent).toBe("Parts");
 });
 
@@ -146,7 +151,7 @@ test.each([
   }
 });
 
-// This test is last, because it changes the records.
+// The remaining tests are last, because they change the records.
 test("no page offers an action that the record's state or the viewer's role rules out", async () => {
   for (const line of MORE_STATES) await devnet.run(`${line} --as mia`);
   const { job } = await devnet.json(
@@ -165,4 +170,62 @@ test("no page offers an action that the record's state or the viewer's role rule
     expect.soft(refused, name).toEqual([]);
     expect(accepted, name).not.toEqual([]);
   }
+});
+
+/** A word in one element must not run into the next. A hint's examples are input, which has no separators. */
+function textOf({ body }: Screen): string {
+  const elements = [...body.querySelectorAll("*")].filter((it) => !it.closest(".hint"));
+  const nodes = elements.flatMap((it) => [...it.childNodes]).filter((it) => it.nodeName === "#text");
+  return nodes.map((it) => it.textContent).join("\n");
+}
+
+test("pages write amounts, quantities and dates in one notation, and a history names each warning", async () => {
+  await devnet.run("part create RIVET --as mia");
+  const { lot } = await devnet.json("production lot import RIVET 1800 --as mia");
+  const { purchase } = await devnet.json(
+    'purchase create PO-2 --from Acme --line "RIVET=1800 at 10.50" --as mia',
+  );
+  for (const reason of ["Brittle", "Rusty"]) {
+    await devnet.run(`service recall create --lot ${lot} --reason ${reason} --as mia`);
+  }
+
+  const screen = await openAs("mia");
+  const expected = {
+    [`/purchase-orders/${purchase}`]: "18,900.00 EUR",
+    [`/records/${lot}`]: "1,800\u00a0pcs",
+    [`/orders/${ids["ordr"]}`]: "The order is due",
+    [`/orders/${ids["disputed"]}`]: "Cracked",
+    [`/designs/${ids["vers"]}`]: "18\u00a0g",
+    "/shipments": "5\u00a0pcs of WASHER",
+    "/inbox": "EUR",
+  };
+  for (const [path, text] of Object.entries(expected)) {
+    await screen.show(h(Pages, {}), path);
+    expect.soft(textOf(screen), path).toContain(text);
+    expect.soft(strayFormats(textOf(screen)), path).toEqual([]);
+  }
+
+  await screen.show(h(History, { id: `${lot}` }));
+  expect(screen.body.textContent).toMatch(/Recalled: Rusty.*Recalled: Brittle/);
+});
+
+test("Earnings does not give its net amount the name of Home's gross amount", async () => {
+  vi.spyOn(charts, "TimeChart").mockReturnValue(h("div", {}));
+  const screen = await openPage("mia", "/home");
+  expect(textOf(screen).split("\n")).toContain("Sales");
+
+  await screen.show(h(Pages, {}), "/earnings");
+  const labels = textOf(screen).split("\n");
+  expect(labels).toContain("Net proceeds");
+  expect(labels).not.toContain("Sales");
+});
+
+test("a buyer's link opens the passport that knows its order, and a visitor's the public one", async () => {
+  const screen = await openPage("cy", "/orders/:disputed");
+  const link = screen.body.querySelector(".purchase a[href*='/passport/']");
+  expect(link?.getAttribute("href")).toBe(`/units/passport/${planter}`);
+
+  vi.mocked(account.useMe).mockReturnValue(undefined);
+  await screen.show(h(PassportButton, { of: planter }));
+  expect(screen.body.querySelector("a")?.getAttribute("href")).toBe(`/p/${planter}`);
 });

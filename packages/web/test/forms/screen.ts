@@ -1,8 +1,10 @@
 /** Renders the app's components without a browser. An action runs its real task, up to the first signature. */
+
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { DEFAULT_CHIP_TYPE, newChipRecord, SoftwareChip } from "@touchmark/client";
 import { readModel } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
+import { COMMAND_NOTATION, setNotation } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { type AnyTask, DryRunStop, TaskClient, TaskInput } from "@touchmark/tasks/internal";
@@ -22,6 +24,7 @@ import * as network from "../../src/network/network.ts";
 import { LoadTracker, type TrackedLoad, useLoad } from "../../src/network/use-load.ts";
 import * as controls from "../../src/tasks/task-controls.tsx";
 import * as fields from "../../src/tasks/task-fields.tsx";
+import { PAGE_NOTATION } from "../../src/ui/notation.ts";
 
 const WINDOW_PROPERTIES = ["document", "location", "history", "localStorage", "sessionStorage"] as const;
 
@@ -74,6 +77,7 @@ export class Screen {
     for (const name of WINDOW_PROPERTIES) vi.stubGlobal(name, this.window[name]);
     for (const name of ["addEventListener", "removeEventListener", "scrollTo"]) vi.stubGlobal(name, vi.fn());
     vi.stubGlobal("isSecureContext", true);
+    setNotation(PAGE_NOTATION);
     options.requestAnimationFrame = (effect) => this.effects.push(effect);
     // These need a worker and IndexedDB.
     vi.spyOn(models, "useModel").mockImplementation((file) =>
@@ -89,6 +93,7 @@ export class Screen {
     vi.spyOn(machineKeys, "hasMachineKey").mockResolvedValue(true);
     vi.spyOn(machineKeys, "provideNewKey").mockReturnValue({ newKey: async () => signerOf(newKey()) });
     onTestFinished(async () => {
+      setNotation(COMMAND_NOTATION);
       this.render(null);
       await this.settle();
       vi.restoreAllMocks();

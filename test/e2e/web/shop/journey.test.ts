@@ -161,7 +161,7 @@ async function checkSeal(page: Page): Promise<void> {
   expect(await dialog.innerText()).not.toMatch(/Height|Purpose/);
   await screenshot(page, "seal-confirmation");
   await button(dialog, "Sign").click();
-  await page.waitForURL("/p/*");
+  await page.waitForURL("/units/passport/*");
   await page.getByRole("heading", { name: "Genuine item" }).waitFor();
   await screenshot(page, "seal-checked");
 }

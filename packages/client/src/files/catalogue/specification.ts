@@ -2,12 +2,7 @@
 import { Quantity } from "@touchmark/core";
 import { BPS, type Characteristic, type Material } from "@touchmark/state";
 import { InputError } from "../../errors.ts";
-import {
-  formatMeasurement,
-  measurementIn,
-  parseMeasurement,
-  storageUnitOf,
-} from "../../text/measurements.ts";
+import { formatQuantity, measurementIn, parseMeasurement, storageUnitOf } from "../../text/measurements.ts";
 import type { Dimensions } from "./measurements.ts";
 
 /** A characteristic whose nominal value may be left to the model's dimension of the same name. */
@@ -109,11 +104,11 @@ export function dimensionOutside(characteristic: Characteristic, dimensions: Dim
   const name = DIMENSION_NAMES.find((it) => it === code);
   if (name === undefined || unit !== MICROMETRES) return undefined;
   const actual = micrometresOf(dimensions, name);
-  return actual < lower || actual > upper ? formatMeasurement(actual, unit) : undefined;
+  return actual < lower || actual > upper ? formatQuantity(actual, unit) : undefined;
 }
 
 export function formatRange(min: number, max: number, unit: string): string {
-  return [...new Set([min, max])].map((it) => formatMeasurement(it, unit)).join(" to ");
+  return [...new Set([min, max])].map((it) => formatQuantity(it, unit)).join(" to ");
 }
 
 /** Parses a share such as `12.5%` into basis points. */

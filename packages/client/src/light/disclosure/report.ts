@@ -1,4 +1,5 @@
 /** N-483: a disclosure in words. Its author's confirmation, the CLI and the passport page all show this report. */
+
 import { bytesToHex, idToText, type Nanos, toBech32m } from "@touchmark/core";
 import {
   type Certificate,
@@ -8,9 +9,9 @@ import {
   type PublicLot,
   type PublicUnit,
 } from "@touchmark/state";
-import { formatMeasurement } from "../../text/measurements.ts";
+import { formatQuantity } from "../../text/measurements.ts";
+import { formatDate } from "../../text/notation.ts";
 import { shortId, shortIdText } from "../../text/short-id.ts";
-import { timeToText } from "../../text/time-text.ts";
 import type { DisclosedCertificate, DisclosedContents } from "./contents.ts";
 import { type DisclosureResult, type Finding, resultOf } from "./findings.ts";
 import type { Organisation, VerifiedDisclosure } from "./verification.ts";
@@ -78,7 +79,7 @@ function unitRows(
   return [
     ["Serial number", unit.serial],
     ["Maker", producer],
-    ["Made", thread?.[0]?.time ?? timeToText(unit.madeOn).slice(0, "YYYY-MM-DD".length)],
+    ["Made", thread?.[0]?.time ?? formatDate(unit.madeOn)],
     ["Inspection", QUALITY[unit.quality]],
     ["Latest verdict", unit.isVerdictStated ? "The inspector's statement" : undefined],
     ["Status", unit.status],
@@ -110,10 +111,7 @@ function certificateRows(record: Certificate, known?: DisclosedCertificate): rea
     ["Covers", known?.covers],
     ["Issued", record.issuedAt],
     ["Valid until", record.until],
-    [
-      "Values",
-      values.map((it) => `${it.code} ${formatMeasurement(it.value, it.unit)}`).join(", ") || undefined,
-    ],
+    ["Values", values.map((it) => `${it.code} ${formatQuantity(it.value, it.unit)}`).join(", ") || undefined],
   ];
 }
 

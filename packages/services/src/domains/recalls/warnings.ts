@@ -1,5 +1,5 @@
 /** The warnings of designs, lots and units. They come from entries that the record's id opens, and need no index. */
-import { RECORD_WARNINGS_MAX, type Warning } from "@touchmark/api";
+import { RECORD_WARNINGS_MAX, WARNING_KINDS, type Warning } from "@touchmark/api";
 import { bytesToHex, equalBytes, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
 import {
   type Certificate,
@@ -27,16 +27,6 @@ const MARKS_MAX = 256;
 /** The latest warnings of one issuer that a record shows, so that they hide no other warning. */
 const ISSUER_WARNINGS_MAX = 8;
 
-const KINDS = {
-  recall: "recalled",
-  block: "blocked",
-  failure: "inspectionFailed",
-  breach: "transportBreach",
-  readings: "readingsPending",
-  seal: "sealCompromised",
-  correction: "suspectMaterial",
-} as const;
-
 type Finding = Omit<Warning, "record">;
 
 function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"unit">): readonly Finding[] {
@@ -61,7 +51,7 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
     byIssuer.flatMap((it) => it.slice(-ISSUER_WARNINGS_MAX)[round] ?? []),
   );
   return rounds.flat().map(({ id, decision, ...notice }) => {
-    const kind = subject.kind === "product" ? "unitsRecalled" : KINDS[notice.cause];
+    const kind = subject.kind === "product" ? "unitsRecalled" : WARNING_KINDS[notice.cause];
     return {
       kind: isResolved(decision) ? "failureResolved" : kind,
       source: idToText("rcll", id),

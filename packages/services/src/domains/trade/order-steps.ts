@@ -1,7 +1,7 @@
 /** A-19: inbox entries for an order's next steps. The ledger's `nextSteps` gives their deadline and its effect. */
 import { type InboxAction, NOTICE_ENDING_TERM } from "@touchmark/api";
 import { describeUnitProblem } from "@touchmark/client/light";
-import { formatMoney, otherwiseText, settlementText } from "@touchmark/client/text";
+import { formatMoney, groupDigits, otherwiseText, settlementText } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
 import {
   acknowledgementOfUnit,
@@ -76,7 +76,8 @@ export class OrderSteps {
 
   private readonly money = (amount: number): string => {
     const code = this.order.terms.currency;
-    return formatMoney(amount, { code, decimals: this.ctx.require(currencies, code).decimals });
+    // The inbox page shows these sentences as they are.
+    return formatMoney(amount, { code, decimals: this.ctx.require(currencies, code).decimals }, groupDigits);
   };
 }
 

@@ -1,7 +1,7 @@
 /** Programmes, which certify a supplier's production of one material, and their audits. */
 
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
+import { formatQuantity, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText } from "@touchmark/core";
 import { audits, failedAudits, type Office, type Programme, programmes, standards } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
@@ -220,7 +220,7 @@ export const amendProgramme = task({
     }),
   async report({ client, input }) {
     const { capacity, unit } = await client.require(programmes, input.programme);
-    return `Set the capacity to ${formatMeasurement(capacity, unit)}.`;
+    return `Set the capacity to ${formatQuantity(capacity, unit)}.`;
   },
   fixes,
 });

@@ -1,5 +1,5 @@
 import { ignoreDenial } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { type Digest, type Id, idToText, toId } from "@touchmark/core";
 import {
   accreditations,
@@ -65,7 +65,7 @@ export const showCertificate = read({
     subject: out.anyReference("For", (it) => it.subject),
     standard: out.reference("Standard", "stnd", (it) => it.record.standard),
     measurements: out.texts("Measurements", ({ record }) =>
-      record.values.map((it) => `${it.code}: ${formatMeasurement(it.value, it.unit)}`),
+      record.values.map((it) => `${it.code}: ${formatQuantity(it.value, it.unit)}`),
     ),
     report: out.reference("Report", "file", (it) => it.report),
     issuer: out.participant("Issued by", (it) => it.record.issuer),

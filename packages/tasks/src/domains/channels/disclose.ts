@@ -17,7 +17,7 @@ import {
   revealedRecalls,
   type VerifiedDisclosure,
 } from "@touchmark/client/light";
-import { formatSize, timeToText } from "@touchmark/client/text";
+import { formatSize, formatTimestamp } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Json, must } from "@touchmark/core";
 import {
   certificates,
@@ -75,7 +75,7 @@ export async function disclosureIdIn(
 }
 
 function rowText([label, value]: ReportRow): string {
-  return `${label}: ${typeof value === "string" ? value : timeToText(value)}`;
+  return `${label}: ${typeof value === "string" ? value : formatTimestamp(value)}`;
 }
 
 /** A disclosure cannot be taken back, so its author must first see the result that readers will get. */

@@ -1,6 +1,6 @@
 /** H-17: proves the money that each member has in a closed channel. */
 import { InputError, ignoreDenial, type OpOf, op } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
+import { formatTimestamp } from "@touchmark/client/text";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import {
   balances,
@@ -35,7 +35,7 @@ export async function proveBalances(
   const state = await readChannelState(chain, channel);
   if (!state.isFresh) {
     main.warn(
-      `The balances are from a block of ${timeToText(state.head.value.header.time)}. Check with another member that the channel has no later block.`,
+      `The balances are from a block of ${formatTimestamp(state.head.value.header.time)}. Check with another member that the channel has no later block.`,
     );
   }
   return await claimOf(chain, state, currency);

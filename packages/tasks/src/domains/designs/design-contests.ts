@@ -1,7 +1,7 @@
 /** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords, timeToText } from "@touchmark/client/text";
+import { durationInWords, formatTimestamp } from "@touchmark/client/text";
 import { Amount, type Id, idToText, must } from "@touchmark/core";
 import {
   type Contest,
@@ -141,7 +141,7 @@ async function requireContest(client: TaskClient, id: Id<"vers">): Promise<Conte
 export async function describeContest(client: TaskClient, contest: Contest): Promise<string> {
   const { arbiter, ruling, appeal } = contest;
   const name = (id: Id<"acct">) => participantName(client, id);
-  const time = timeToText(contest.until);
+  const time = formatTimestamp(contest.until);
   const parts = [`by ${await name(contest.contester)}`];
   if (ruling !== undefined) {
     parts.push(`${ruling.upheld ? "upheld" : "dismissed"} by ${await name(ruling.by)}`);

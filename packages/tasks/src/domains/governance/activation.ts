@@ -10,7 +10,7 @@ import {
   validatorNames,
 } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
+import { formatTimestamp } from "@touchmark/client/text";
 import { faultsTolerated } from "@touchmark/consensus";
 import {
   type Digest,
@@ -189,10 +189,10 @@ export async function activationOutlook(
       `This waives the notice of ${durationToText(delay)}. Followers and clients may not be ready.`,
     needsNotice &&
       action.time > delay &&
-      `The proposal fails unless it passes by ${timeToText(Nanos.of(action.time - delay))}.`,
+      `The proposal fails unless it passes by ${formatTimestamp(Nanos.of(action.time - delay))}.`,
   ];
   return {
-    expected: `${timeToText(action.time)}, or later if too few validators are ready`,
+    expected: `${formatTimestamp(action.time)}, or later if too few validators are ready`,
     support: isScheduled || upgrade.kind === "ledger" ? readinessToText(reports, readyNeeded) : undefined,
     warnings: warnings.filter((it) => it !== false),
   };

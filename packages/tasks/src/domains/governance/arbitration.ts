@@ -1,7 +1,7 @@
 /** AR-2: the draw of a case's arbiter, and its rejection by the other side. */
 
 import { InputError, op } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
+import { formatTimestamp } from "@touchmark/client/text";
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import {
   type ArbiterDraw,
@@ -64,7 +64,7 @@ export async function requireDraw(client: TaskClient, key: ArbitrationCase): Pro
 
 export async function describeDraw(client: TaskClient, draw: ArbiterDraw): Promise<string> {
   const { candidate, respondent, isRejected } = draw;
-  const time = timeToText(draw.until);
+  const time = formatTimestamp(draw.until);
   if (candidate === undefined) return `An arbiter is drawn at ${time}.`;
   const [name, side] = await Promise.all([candidate, respondent].map((it) => participantName(client, it)));
   return isRejected

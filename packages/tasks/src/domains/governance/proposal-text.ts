@@ -1,7 +1,7 @@
 /** Describes the action of a governance proposal in words. */
 
 import { scheduleToText } from "@touchmark/api";
-import { formatParameter, timeToText } from "@touchmark/client/text";
+import { formatParameter, formatTimestamp } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
   type Action,
@@ -126,7 +126,7 @@ export async function describeAction(client: TaskClient, action: Action): Promis
     case "limits.set":
       return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB, "MiB")}, ${limitText("state quota", action.stateQuotaMiB, "MiB")}, ${limitText("rate quota", action.quotaOps, "units")} and ${limitText("record limit", action.openObjectsMax, "open records")}`;
     case "role.grant":
-      return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
+      return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${formatTimestamp(action.until)}`}`;
     case "role.withdraw":
       return `Revoke the role ${action.role} from ${subject}`;
     case "currency.license": {

@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { formatTimestamp, shortId } from "@touchmark/client/text";
 import { Duration, equalBytes, type Id, idToText, portableHasher } from "@touchmark/core";
 import {
   type Action,
@@ -145,7 +145,7 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
 async function describeChoice(client: TaskClient, { id, record }: Found<"prop", Proposal>): Promise<string> {
   const action = await describeAction(client, record.action);
   const proposer = await participantName(client, record.proposer);
-  return `  ${shortId("prop", id)}  ${action} (by ${proposer}, closes ${timeToText(record.closesAt)})`;
+  return `  ${shortId("prop", id)}  ${action} (by ${proposer}, closes ${formatTimestamp(record.closesAt)})`;
 }
 
 /** G-1: the pending proposals that compete with this action, including those for the same action. */

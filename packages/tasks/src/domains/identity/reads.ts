@@ -1,5 +1,5 @@
 import { budgetWaitText, type InputError, statePercentOf } from "@touchmark/client";
-import { formatSize, participantLabel, timeToText } from "@touchmark/client/text";
+import { formatSize, formatTimestamp, participantLabel } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -47,7 +47,7 @@ function burstsText({ budgets }: LedgerLimits): string {
 
 function importAllowanceText({ importAllowance }: LedgerLimits): string {
   const { usedBytes, leftBytes, usedObjects, leftObjects, startsAt } = importAllowance;
-  if (startsAt !== undefined) return `Starts at ${timeToText(startsAt)}`;
+  if (startsAt !== undefined) return `Starts at ${formatTimestamp(startsAt)}`;
   if (usedBytes + leftBytes === 0) return "None";
   return `${formatSize(usedBytes)} of ${formatSize(usedBytes + leftBytes)} and ${usedObjects} of ${usedObjects + leftObjects} open records used`;
 }

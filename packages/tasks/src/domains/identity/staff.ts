@@ -1,7 +1,7 @@
 /** A company's staff (I-19): delegates with roles and a limit. */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords, timeToText } from "@touchmark/client/text";
+import { durationInWords, formatTimestamp } from "@touchmark/client/text";
 import {
   type Amount,
   DAY,
@@ -219,7 +219,10 @@ export async function confirmStaffTerms(
     until: client.after(input.validFor),
   };
 
-  const lines = [...(await describeStaff(client, terms)), { label: "Ends", value: timeToText(terms.until) }];
+  const lines = [
+    ...(await describeStaff(client, terms)),
+    { label: "Ends", value: formatTimestamp(terms.until) },
+  ];
   await client.confirm({ title, lines, notes });
   return terms;
 }

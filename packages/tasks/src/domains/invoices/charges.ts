@@ -1,6 +1,6 @@
 /** Reads the charge of an invoice or a settled order with proofs, for its export. */
 import { InputError } from "@touchmark/client";
-import { formatDecimal, shortId } from "@touchmark/client/text";
+import { COMMAND_NOTATION, formatDecimal, formatMoney, shortId } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import type { Charge } from "@touchmark/standards";
 import {
@@ -30,6 +30,11 @@ const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   advance: "Unpaid advance on the order of",
   recourse: "Recourse for an unpaid invoice for",
 };
+
+/** An e-invoice is the same file, whether a command or a page writes it. */
+export async function invoiceMoney(client: TaskClient, amount: number, currency: string): Promise<string> {
+  return formatMoney(amount, await client.currency(currency), COMMAND_NOTATION.number);
+}
 
 function termsOf({ lateInterest: { bpsPerYear, capBps } }: Invoice): string {
   const payment = "Payable on the Touchmark ledger, which debits any unpaid amount on the due date.";
@@ -68,7 +73,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
       "All or part of this claim has been assigned. A payment on the ledger reaches every holder.",
     ...(goods?.notes ?? []),
     credited > 0 &&
-      `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
+      `Separate credit notes reduce the amount due by ${await invoiceMoney(client, credited, invoice.currency)}.`,
     isWaived && "The paid amount includes a part that its holder waived.",
   ];
 
@@ -159,7 +164,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
 
   const fees = outcome.inspection;
   const shipping = outcome.charges?.shipping ?? 0;
-  const money = (amount: number) => client.money(amount, terms.currency);
+  const money = (amount: number) => invoiceMoney(client, amount, terms.currency);
   const notes = [
     fees > 0 && `The buyer also paid ${await money(fees)} to the inspector. That amount is not included.`,
     shipping > 0 && `The price includes ${await money(shipping)} for shipping, before tax.`,

@@ -1,4 +1,5 @@
 /** Reads the charge of a receipt or a credit note with proofs, for its export. */
+
 import { InputError } from "@touchmark/client";
 import { type Id, idToText, must } from "@touchmark/core";
 import type { Charge, LedgerParty } from "@touchmark/standards";
@@ -6,6 +7,7 @@ import { type CreditNote, creditNotes, grossPrice, shipments } from "@touchmark/
 import { participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { readChargedLines } from "../../shared/purchasing/credit-page.ts";
+import { invoiceMoney } from "./charges.ts";
 
 export async function partyOf(client: TaskClient, id: Id<"acct">): Promise<LedgerParty> {
   return { id: idToText("acct", id), name: await participantName(client, id) };
@@ -71,10 +73,10 @@ export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Prom
   const { invoice, deducted, covered, refunded } = note;
   const charge = await purchaseCharge(client, note.shipment, note);
   const terms = [
-    deducted > 0 && `${await client.money(deducted, note.currency)} is deducted from the invoice.`,
+    deducted > 0 && `${await invoiceMoney(client, deducted, note.currency)} is deducted from the invoice.`,
     covered > 0 &&
-      `${await client.money(covered, note.currency)} was paid towards the invoice for the buyer.`,
-    refunded > 0 && `${await client.money(refunded, note.currency)} was refunded.`,
+      `${await invoiceMoney(client, covered, note.currency)} was paid towards the invoice for the buyer.`,
+    refunded > 0 && `${await invoiceMoney(client, refunded, note.currency)} was refunded.`,
   ];
   return {
     ...charge,

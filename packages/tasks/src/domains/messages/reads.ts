@@ -1,4 +1,4 @@
-import { timeToText } from "@touchmark/client/text";
+import { formatTimestamp } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
 import type { Badges } from "../../declarations/output.ts";
@@ -76,7 +76,7 @@ async function entryLines(client: TaskClient, entry: ListedEntry): Promise<reado
   const staff = equalBytes(author, from) ? "" : ` (written by ${writer}${doubt})`;
   const indent = entry.shownIn === undefined ? "" : "    ";
   return [
-    `${indent}${timeToText(sentAt)}  ${sender}${staff} to ${recipient}`,
+    `${indent}${formatTimestamp(sentAt)}  ${sender}${staff} to ${recipient}`,
     ...describeMessage(entry)
       .split("\n")
       .map((line) => `${indent}  | ${line}`),

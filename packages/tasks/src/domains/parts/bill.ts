@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { formatRange, parseMaterial } from "@touchmark/client/files";
 import {
   baseUnitsOf,
-  formatMeasurement,
+  formatQuantity,
   measurementIn,
   parseMeasurement,
   quantityIn,
@@ -179,7 +179,7 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
       version: versions[0],
       item: item.kind === "class" ? item.class : title,
       quantity: formatRange(min, max, item.kind === "class" ? item.unit : await unitOf(item.version)),
-      per: formatMeasurement(line.per, outputUnit),
+      per: formatQuantity(line.per, outputUnit),
       notes: notes.filter(Boolean).join(", "),
     };
   };

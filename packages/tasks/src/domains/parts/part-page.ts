@@ -1,5 +1,5 @@
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
   designs,
@@ -53,8 +53,7 @@ export async function readPartPage(client: TaskClient, id: Id<"vers">) {
   const boughtAs = await Promise.all(sources.map((it) => describeSource(client, it)));
   const madeBy = await Promise.all(
     outputs.map(
-      async (it) =>
-        `${await participantName(client, it.maker)}: ${formatMeasurement(it.quantity, part.unit)}`,
+      async (it) => `${await participantName(client, it.maker)}: ${formatQuantity(it.quantity, part.unit)}`,
     ),
   );
   const newestTitle = newest && (await versionTitle(client, newest));

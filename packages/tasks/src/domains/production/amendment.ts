@@ -1,7 +1,7 @@
 /** Correcting the inputs of a batch or a job. */
 
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatQuantity, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
@@ -113,7 +113,7 @@ async function inputOptions(
   for (const { lot: id, quantity } of (await returnableOf(client, output)).available) {
     const lot = await getIfReadable(client, lots, id);
     if (lot === undefined || quantity === 0) continue;
-    const label = `${await goodsLabel(client, id, lot)}: ${formatMeasurement(quantity, lot.unit)} recorded`;
+    const label = `${await goodsLabel(client, id, lot)}: ${formatQuantity(quantity, lot.unit)} recorded`;
     options.push({ value: idToText("lot", id), label });
   }
   return options;
@@ -174,7 +174,7 @@ async function describeShortage(
   if (left >= quantity) return "";
   const failed = await getIfReadable(client, failedSplits, { owner, lot });
   return failed === undefined
-    ? `, which has only ${formatMeasurement(left, unit)} left`
+    ? `, which has only ${formatQuantity(left, unit)} left`
     : `, whose failed goods moved to ${shortId("lot", failed)}`;
 }
 
@@ -203,7 +203,7 @@ async function planChanges(
     // The ledger's refusal has neither the lot nor its unit.
     if (quantity > max) {
       throw new InputError(
-        `you can ${label.toLowerCase()} at most ${formatMeasurement(max, material.unit)} of ${name}, not ${formatMeasurement(quantity, material.unit)}`,
+        `you can ${label.toLowerCase()} at most ${formatQuantity(max, material.unit)} of ${name}, not ${formatQuantity(quantity, material.unit)}`,
         label === "Return"
           ? "Name what this output consumed and has not returned. Nothing returns that a machine signed."
           : "The lot never had more than that.",
@@ -216,7 +216,7 @@ async function planChanges(
       portions.push(portion);
       lines.push({
         label: `${label} ${name}`,
-        value: `${formatMeasurement(portion.quantity, material.unit)} of ${shortId("lot", portion.lot)}${shortage}`,
+        value: `${formatQuantity(portion.quantity, material.unit)} of ${shortId("lot", portion.lot)}${shortage}`,
       });
     }
   }

@@ -1,7 +1,7 @@
 /** Batches: making them, importing them and inspecting them by sample. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement, type Measurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { formatQuantity, type Measurement, measurementIn, quantityIn } from "@touchmark/client/text";
 import {
   Amount,
   addNanos,
@@ -85,7 +85,7 @@ export async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
     : undefined;
   if (serials !== undefined && (unit !== "pcs" || serials.length !== quantity)) {
     throw new InputError(
-      `the quantity is ${formatMeasurement(quantity, unit)}, but the count of serial numbers is ${serials.length}`,
+      `the quantity is ${formatQuantity(quantity, unit)}, but the count of serial numbers is ${serials.length}`,
       "Give one serial number for each piece: one by one, as a range, or in a file.",
       "PIECES_MISMATCH",
     );
@@ -160,7 +160,7 @@ async function confirmBatch(
   output: BatchOutput,
   consumed: LotQuantities,
 ) {
-  const made = formatMeasurement(output.quantity, unitOfVersion(await client.require(designVersions, part)));
+  const made = formatQuantity(output.quantity, unitOfVersion(await client.require(designVersions, part)));
   const title = `Make ${made} of ${await versionTitle(client, part)}, batch ${output.number}, from this stock`;
   await confirmRemoval(client, title, consumed);
 }
@@ -256,7 +256,7 @@ export const createBatch = task({
         ? declareOp(client, run, input, output)
         : produceOps(client, run, job, input, output));
     });
-    return { lot: receipt.event("batch.made").lot, made: formatMeasurement(goods.quantity, unit) };
+    return { lot: receipt.event("batch.made").lot, made: formatQuantity(goods.quantity, unit) };
   },
   report: async ({ client, input, result }) => ({
     message: `Made batch ${input.batchNumber}: ${result.made} of ${await versionTitle(client, input.part)}.`,

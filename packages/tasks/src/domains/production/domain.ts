@@ -1,5 +1,5 @@
 import { ignoreDenial } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
 import { batches, deliveredLots, lots, publicLots } from "@touchmark/state";
 import type { TaskClient } from "../../runtime/client.ts";
@@ -8,7 +8,7 @@ import type { Domain, InboxTexts } from "../../runtime/domain.ts";
 async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | undefined> {
   const stock = await client.get(lots, id).catch(ignoreDenial);
   const batch = await client.get(batches, stock?.batch ?? id);
-  const size = stock && formatMeasurement(stock.registered, stock.unit);
+  const size = stock && formatQuantity(stock.registered, stock.unit);
   const number = batch && (batch.number || "without a number");
   const isDelivered =
     stock?.status === "EXHAUSTED" &&

@@ -3,7 +3,12 @@
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents, unlessRestricted } from "@touchmark/client/light";
-import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
+import {
+  formatMeasurement,
+  formatQuantity,
+  measurementIn,
+  type NamedMeasurement,
+} from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Characteristic,
@@ -66,7 +71,7 @@ const VALUE_BYTES_MAX = 48;
 const ENVELOPE_BYTES_MAX = 4_096;
 
 export function formatTolerance({ lower, upper, unit }: Characteristic): string {
-  return `${formatMeasurement(lower, unit)} to ${formatMeasurement(upper, unit)}`;
+  return `${formatQuantity(lower, unit)} to ${formatQuantity(upper, unit)}`;
 }
 
 /** Compares measurements with tolerances as the ledger does (J-5). Each characteristic needs exactly one. */
@@ -221,7 +226,7 @@ export function verdictOf(results: readonly MeasuredCharacteristic[], defect?: s
 export function formatFailures(results: readonly MeasuredCharacteristic[]): string {
   return results
     .filter((it) => !it.isWithin)
-    .map((it) => `${it.code} ${formatMeasurement(it.value, it.unit)} (${formatTolerance(it)})`)
+    .map((it) => `${it.code} ${formatQuantity(it.value, it.unit)} (${formatTolerance(it)})`)
     .join(", ");
 }
 
@@ -255,7 +260,7 @@ export async function findConfidentialResults(client: TaskClient, unit: Id<"unit
 
 function describeResults(results: readonly MeasuredCharacteristic[], defect: string | undefined): string {
   const values = results.map(
-    (it) => `${it.code} ${formatMeasurement(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`,
+    (it) => `${it.code} ${formatQuantity(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`,
   );
   return [...values, defect === undefined ? "no defect" : `defect: ${defect}`].join(", ");
 }
@@ -402,7 +407,7 @@ export const inspectUnits = task({
           .filter((it) => !it.isWithin)
           .map((it) => ({
             label: `${it.code} (${formatTolerance(it)})`,
-            value: formatMeasurement(it.value, it.unit),
+            value: formatQuantity(it.value, it.unit),
           })),
         notes: [...(defect === undefined ? [] : [`Defect: ${defect}`]), FAIL_NOTE],
       });

@@ -1,7 +1,7 @@
 /** Records the steps and the units of a running job. */
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { type Id, idToText, Nanos } from "@touchmark/core";
 import { designVersions, JOB_UNITS_MAX, type Job, jobs, lots, type Op, orders } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
@@ -186,7 +186,7 @@ async function describeConsumption(client: TaskClient, receipt: StepReceipt): Pr
   for (const { lot, quantity } of receipt.eventsOf("lot.consumed")) {
     const { class: name, unit, version } = await client.require(lots, lot);
     const material = version === undefined ? name : await versionTitle(client, version);
-    consumed.push(`${formatMeasurement(quantity, unit)} of ${material}`);
+    consumed.push(`${formatQuantity(quantity, unit)} of ${material}`);
   }
   return consumed;
 }

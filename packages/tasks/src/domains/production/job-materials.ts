@@ -1,7 +1,7 @@
 /** Which lots a job reserves, and how much of them its units consume. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatQuantity, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, Nanos, Quantity } from "@touchmark/core";
 import {
   acceptedBy,
@@ -81,8 +81,8 @@ function describeShortages(
     const missing = short
       .filter((it) => isSame(it.line))
       .reduce((sum, it) => sum + Number(needed(it.line) - it.filled), 0);
-    const total = formatMeasurement(sumOf(lines.filter(isSame), needed), unit);
-    shortages.set(`${name} ${unit}`, `${total} of ${name} (${formatMeasurement(missing, unit)} missing)`);
+    const total = formatQuantity(sumOf(lines.filter(isSame), needed), unit);
+    shortages.set(`${name} ${unit}`, `${total} of ${name} (${formatQuantity(missing, unit)} missing)`);
   }
   return [...shortages.values()].join(", ");
 }
@@ -149,7 +149,7 @@ function statedTotals(lines: readonly NamedLine[], output: number, used: readonl
     const min = sumOf(named, (it) => minimumOf(it, output));
     const max = sumOf(named, (it) => maximumOf(it, output));
     const total = quantityIn(measurement, unit);
-    const text = (value: number) => formatMeasurement(value, unit);
+    const text = (value: number) => formatQuantity(value, unit);
     if (total < min || total > max) {
       throw new InputError(
         `the bill allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
@@ -196,7 +196,7 @@ function drawReserved(
 ): LotQuantities {
   if (total <= totalOf(stocks)) return draw(stocks, total);
   throw new InputError(
-    `the job has ${formatMeasurement(totalOf(stocks), unit)} of ${name} reserved, not ${formatMeasurement(total, unit)}`,
+    `the job has ${formatQuantity(totalOf(stocks), unit)} of ${name} reserved, not ${formatQuantity(total, unit)}`,
     RESERVE_MORE,
     "QUANTITY_EXCEEDED",
   );

@@ -1,7 +1,7 @@
 /** Production jobs, from their creation to their end. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement, shortId } from "@touchmark/client/text";
+import { formatQuantity, shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   contentDigestOf,
@@ -88,7 +88,7 @@ async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: 
   const { serial } = await client.require(machines, machineOfJob(record));
   const job = idToText("job", id);
   const unit = unitOfVersion(await client.require(designVersions, version));
-  const amount = unit === "pcs" ? `${quantity} ×` : `${formatMeasurement(quantity, unit)} of`;
+  const amount = unit === "pcs" ? `${quantity} ×` : `${formatQuantity(quantity, unit)} of`;
   return {
     message: `${past} a job for ${amount} ${await versionTitle(client, version)} on ${serial}.`,
     lots: reserved.map((it) => it.lot),

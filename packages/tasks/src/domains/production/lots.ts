@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import {
   entityOfId,
-  formatMeasurement,
+  formatQuantity,
   type Measurement,
   quantityIn,
   shortId,
@@ -116,7 +116,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
   return onlyChoice(
     active,
     { plural: "programmes", by: "its id" },
-    ({ id, record }) => `${shortId("prog", id)}  ${formatMeasurement(record.capacity, record.unit)} in total`,
+    ({ id, record }) => `${shortId("prog", id)}  ${formatQuantity(record.capacity, record.unit)} in total`,
   );
 }
 
@@ -136,7 +136,7 @@ export async function describeLot(client: TaskClient, ...ids: readonly Id<"lot">
   const { unit, version, class: material } = must(stock[0], "a lot");
   const left = stock.reduce((sum, it) => sum + it.left, 0);
   const item = version === undefined ? material : await versionTitle(client, version);
-  return `${formatMeasurement(left, unit)} of ${item}${ids.length > 1 ? ` (${ids.length} lots)` : ""}`;
+  return `${formatQuantity(left, unit)} of ${item}${ids.length > 1 ? ` (${ids.length} lots)` : ""}`;
 }
 
 export const createLot = task({
@@ -159,7 +159,7 @@ export const createLot = task({
           : programme.record.capacity - ((await client.get(usedCapacity, programme.id)) ?? 0);
       if (quantity > left) {
         throw new InputError(
-          `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,
+          `the programme has ${formatQuantity(left, unit)} of capacity left, not ${formatQuantity(quantity, unit)}`,
           "Register less, or ask its certifier to amend the programme.",
           "CAPACITY_EXCEEDED",
         );
@@ -229,7 +229,7 @@ async function chooseLot(
 
   const lines = fitting.map(
     ({ id, record }) =>
-      `  ${shortId("lot", id)}  ${formatMeasurement(record.left - record.reserved, record.unit)}`,
+      `  ${shortId("lot", id)}  ${formatQuantity(record.left - record.reserved, record.unit)}`,
   );
   throw new InputError(
     `the goods are in ${fitting.length} lots, and this task takes from only one`,
@@ -438,7 +438,7 @@ async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lo
   const lines: SummaryLine[] = [];
   for (const heldLot of held) {
     const outcome = released.includes(heldLot) ? "" : ", which has a warning and stays in quarantine";
-    const value = `${formatMeasurement(heldLot.record.left, heldLot.record.unit)}${outcome}`;
+    const value = `${formatQuantity(heldLot.record.left, heldLot.record.unit)}${outcome}`;
     // Only their ids distinguish several lots of one batch.
     const number = held.length === 1 && (await batchNumberOf(client, heldLot.record));
     lines.push({

@@ -1,6 +1,6 @@
 /** Reversing a batch or an import that was recorded wrongly. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { formatQuantity, measurementIn, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
@@ -153,8 +153,8 @@ async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, p
       : sharesOf(consumed, portions, remaining);
     for (const [at, share] of shares.entries()) if (share > 0) returned[at]?.push({ lot, quantity: share });
     const quantity = shares.reduce((sum: number, it) => sum + it, 0);
-    const unused = formatMeasurement(quantity, unit);
-    const recorded = formatMeasurement(consumed, unit);
+    const unused = formatQuantity(quantity, unit);
+    const recorded = formatQuantity(consumed, unit);
     const value =
       quantity > 0
         ? `${unused} of ${recorded} was not used, and returns to stock`
@@ -210,13 +210,13 @@ export const reverseBatch = task({
       const { returned, lines, remaining } = await planReturns(client, input, batch, portions);
 
       const product = record.version && (await client.get(designVersions, record.version));
-      const corrected = formatMeasurement(Math.max(0, remaining - quantity), unit);
+      const corrected = formatQuantity(Math.max(0, remaining - quantity), unit);
       await client.confirm({
-        title: `Reverse ${formatMeasurement(quantity, unit)} of ${await goodsLabel(client, lot, record)}`,
+        title: `Reverse ${formatQuantity(quantity, unit)} of ${await goodsLabel(client, lot, record)}`,
         lines: [
           {
             label: "Corrected quantity",
-            value: `${corrected} instead of ${formatMeasurement(remaining, unit)}`,
+            value: `${corrected} instead of ${formatQuantity(remaining, unit)}`,
           },
           ...lines,
         ],
@@ -230,7 +230,7 @@ export const reverseBatch = task({
       return portions.map((it, at) => op("batch.reverse", { ...it, reason, returned: returned[at] ?? [] }));
     });
     return {
-      reversed: formatMeasurement(
+      reversed: formatQuantity(
         totalOf(receipt.eventsOf("batch.reversed")),
         (await client.require(lots, lot)).unit,
       ),

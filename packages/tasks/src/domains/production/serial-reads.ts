@@ -1,6 +1,6 @@
 /** Serialised items, which look the same whether the ledger holds them as pieces or as units. */
 import { listSerialStock, type SerialItem } from "@touchmark/api";
-import { timeToText } from "@touchmark/client/text";
+import { formatDate } from "@touchmark/client/text";
 import { must } from "@touchmark/core";
 import type { Badges } from "../../declarations/output.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
@@ -67,7 +67,7 @@ export function describeSerialStatus({
   return [
     STATUSES[status][0] + (customerName ? ` to ${customerName}` : ""),
     deliveryNote && `delivery note ${deliveryNote}`,
-    time && timeToText(time).split("T")[0],
+    time && formatDate(time),
   ]
     .filter(Boolean)
     .join(", ");

@@ -1,6 +1,6 @@
 /** Finds the lots that a task takes stock from, and shows them to the user. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, type Measurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatQuantity, type Measurement, quantityIn, shortId } from "@touchmark/client/text";
 import {
   assert,
   decode,
@@ -209,10 +209,8 @@ export function requireFree(stock: readonly Lot[], quantity: number): void {
   const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
   if (quantity <= left - reserved) return;
   throw new InputError(
-    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
-    reserved === 0
-      ? "Use a smaller quantity."
-      : `Jobs have reserved ${formatMeasurement(reserved, unit)} more.`,
+    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatQuantity(left - reserved, unit)} available, not ${formatQuantity(quantity, unit)}`,
+    reserved === 0 ? "Use a smaller quantity." : `Jobs have reserved ${formatQuantity(reserved, unit)} more.`,
     "QUANTITY_EXCEEDED",
   );
 }
@@ -349,7 +347,7 @@ export async function takeWanted(
   const exceedsStock = quantity > total && job === undefined;
   if (quantity === 0 || exceedsStock) {
     throw new InputError(
-      `only ${formatMeasurement(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
+      `only ${formatQuantity(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
       "Use a smaller quantity, or name another lot.",
       "QUANTITY_EXCEEDED",
     );
@@ -383,7 +381,7 @@ export async function confirmRemoval(
   const lines: SummaryLine[] = [];
   for (const { lot: id, quantity } of portions) {
     const lot = await client.require(lots, id);
-    const value = `${formatMeasurement(quantity, lot.unit)} of ${formatMeasurement(lot.left, lot.unit)}${isOpenLot(lot) ? "" : `, ${lot.status.toLowerCase()}`}`;
+    const value = `${formatQuantity(quantity, lot.unit)} of ${formatQuantity(lot.left, lot.unit)}${isOpenLot(lot) ? "" : `, ${lot.status.toLowerCase()}`}`;
     lines.push({ label: await goodsLabel(client, id, lot), value });
   }
   if (lines.length > 0) await client.confirm({ title, lines });

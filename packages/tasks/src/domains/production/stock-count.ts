@@ -1,7 +1,7 @@
 /** Reversing a write-off, and counting stock. */
 import { InputError, op } from "@touchmark/client";
 import { batchSubjectIn } from "@touchmark/client/light";
-import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { formatQuantity, measurementIn, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
@@ -119,7 +119,7 @@ export const restoreLot = task({
         : Quantity.of(positions ? countPositions(positions) : max);
       if (max === 0 || quantity > max) {
         throw new InputError(
-          `your remaining write-offs of this lot are ${formatMeasurement(max, record.unit)}`,
+          `your remaining write-offs of this lot are ${formatQuantity(max, record.unit)}`,
           "If there is more on the shelf, count the lot.",
           "QUANTITY_EXCEEDED",
         );
@@ -133,7 +133,7 @@ export const restoreLot = task({
       for (const portion of portions) {
         lines.push({
           label: await lotLabel(client, portion.lot, record),
-          value: formatMeasurement(portion.quantity, record.unit),
+          value: formatQuantity(portion.quantity, record.unit),
         });
       }
       await client.confirm({ title: "Return to stock", lines });
@@ -255,7 +255,7 @@ async function surplusesAfter(client: TaskClient, { id, record }: OwnLot, restor
 function countLines(unit: string, recorded: number, counted: number, found: number): readonly SummaryLine[] {
   const changes = { "Written off": recorded - counted, Restored: counted - found - recorded, Found: found };
   return [["On record", recorded] as const, ...Object.entries(changes).filter(([, it]) => it > 0)].map(
-    ([label, it]) => ({ label, value: formatMeasurement(it, unit) }),
+    ([label, it]) => ({ label, value: formatQuantity(it, unit) }),
   );
 }
 
@@ -313,14 +313,14 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
 
   if (difference < 0) {
     throw new InputError(
-      `jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`,
+      `jobs have reserved ${formatQuantity(-difference, unit)} more than you counted`,
       "End those jobs first.",
       "LOT_RESERVED",
     );
   }
 
   await client.confirm({
-    title: `Count ${formatMeasurement(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
+    title: `Count ${formatQuantity(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
     lines: countLines(unit, recorded, counted, difference),
     notes: difference > 0 ? ["Found stock is a new lot, without certificates or serial numbers."] : [],
   });

@@ -2,7 +2,7 @@
 
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import { deliveryUrl, SUBCONTRACT_PREFIX, subcontractOf } from "@touchmark/client/light";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { DIGEST_BYTES, type Digest, equalBytes, type Id, must, Quantity, toDigest } from "@touchmark/core";
 import {
   countPositions,
@@ -148,7 +148,7 @@ function requireOutside(items: readonly DeliveryItem[]): readonly DeliveryItem[]
 
 async function lineOf(client: TaskClient, item: DeliveryItem, quantity: number) {
   const { part, number } = await nameItem(client, item);
-  return { label: `${part} ${number}`.trim(), value: formatMeasurement(quantity, item.unit) };
+  return { label: `${part} ${number}`.trim(), value: formatQuantity(quantity, item.unit) };
 }
 
 /** Refuses goods that one delivery to an outside company cannot hold. */

@@ -1,6 +1,6 @@
 /** The lines that a receipt expects, and the names that a receiver can use for them. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type Measurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { formatQuantity, type Measurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { equalBytes, must, Quantity } from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
@@ -148,7 +148,7 @@ export function requireAtMostSent(expected: readonly ExpectedLine[], arrivals: r
   const exceeded = expected.find((it) => arrivedOn(it, arrivals) > it.open);
   if (exceeded === undefined) return;
   throw new InputError(
-    `you entered ${describeExpected(exceeded, arrivedOn(exceeded, arrivals))}, but at most ${formatMeasurement(exceeded.open, exceeded.unit)} can arrive`,
+    `you entered ${describeExpected(exceeded, arrivedOn(exceeded, arrivals))}, but at most ${formatQuantity(exceeded.open, exceeded.unit)} can arrive`,
     "Check the quantity and its unit.",
     "QUANTITY_EXCEEDED",
   );

@@ -1,6 +1,6 @@
 /** Divides a shipment's items among pallets and cases, by size or according to a packing file. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type Measurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { formatQuantity, type Measurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { equalBytes, must } from "@touchmark/core";
 import {
   hasPosition,
@@ -40,7 +40,7 @@ export interface Goods extends PackedItem {
 /** For example "500pcs of PIN-8@A, batch B200". */
 export function describeContent(goods: readonly Goods[], { item, quantity }: Content): string {
   const { description, batch, unit } = must(goods[item], "the item");
-  return `${formatMeasurement(quantity, unit)} of ${description}${batch && `, batch ${batch}`}`;
+  return `${formatQuantity(quantity, unit)} of ${description}${batch && `, batch ${batch}`}`;
 }
 
 /** The contents with this item number, part number or batch number. An item's number comes first. */
@@ -143,7 +143,7 @@ export function takeQuantity(
   const quantity = amount === "all" ? held : quantityIn(parseMeasurement(amount), unit);
   if (quantity <= held) return firstOf(contents, quantity);
   throw new InputError(
-    `${amount} is more than the remaining ${formatMeasurement(held, unit)}`,
+    `${amount} is more than the remaining ${formatQuantity(held, unit)}`,
     "Check the quantity.",
     "QUANTITY_EXCEEDED",
   );

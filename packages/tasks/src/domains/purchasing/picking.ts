@@ -1,7 +1,7 @@
 /** Chooses the lots and pieces for a shipment, and the order line that each fills. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatQuantity, quantityIn, shortId } from "@touchmark/client/text";
 import {
   bytesToKey,
   equalBytes,
@@ -93,7 +93,7 @@ async function requireSameSteps(client: TaskClient, stock: readonly Stock[]): Pr
   if (new Set(steps).size === 1) return;
   const choices = available.map(async ({ id, record, free }, at) => {
     const number = await batchNumberOf(client, record);
-    return `  ${shortId("lot", id)}: ${formatMeasurement(free, record.unit)}${number && ` of batch ${number}`}, ${steps[at] ?? "not processed"}`;
+    return `  ${shortId("lot", id)}: ${formatQuantity(free, record.unit)}${number && ` of batch ${number}`}, ${steps[at] ?? "not processed"}`;
   });
   throw new InputError(
     "only some of these goods have been through a subcontracted step",
@@ -164,7 +164,7 @@ async function shortageError(client: TaskClient, problem: string, wanted: readon
   const amounts = Array.from(Map.groupBy(stopped, (it) => `${it.why} ${it.record.unit}`).values(), (all) => {
     const { why, record } = must(all[0], "a lot");
     const total = all.reduce((sum, it) => sum + it.record.left, 0);
-    return `${formatMeasurement(total, record.unit)} ${why}`;
+    return `${formatQuantity(total, record.unit)} ${why}`;
   });
   const ids = stopped.map((it) => idToText("lot", it.id));
   const { advice, fix } = wayToSend(stopped);
@@ -248,7 +248,7 @@ class Picker {
       : Math.min(free, this.openQuantity(record.version)) || free;
     if (missing === 0 || missing > free) {
       throw new InputError(
-        `${(await batchNumberOf(client, record)) || record.class} has only ${formatMeasurement(free, record.unit)} available`,
+        `${(await batchNumberOf(client, record)) || record.class} has only ${formatQuantity(free, record.unit)} available`,
         "Despatch less, or choose another lot.",
         "QUANTITY_EXCEEDED",
       );
@@ -336,7 +336,7 @@ class Picker {
       }
       if (quantity === undefined || missing === 0) continue;
 
-      const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`;
+      const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatQuantity(missing, unit)}`;
       throw await shortageError(client, problem, await findOwnLots(client, (it) => isOf(it, id)));
     }
 
@@ -386,7 +386,7 @@ class Picker {
     const next = open[0] ?? this.lines.find(hasToleranceLeft);
     if (next === undefined) {
       throw new InputError(
-        `the order has no open line for ${formatMeasurement(wanted, unit)} of these goods`,
+        `the order has no open line for ${formatQuantity(wanted, unit)} of these goods`,
         "Check the part and its revision. Despatch less, or agree on a change first.",
         "LINE_EXCEEDED",
       );

@@ -1,6 +1,6 @@
 /** Goods that come back from a subcontractor as another part or batch. The new batch consumes them, so it has their history. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { DIGEST_BYTES, equalBytes, type Id, must, Quantity, toDigest, utf8ToBytes } from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
@@ -115,7 +115,7 @@ export async function planProcessedBatch(client: TaskClient, goods: LotQuantitie
   const isInBill = await meetsBill(client, version, quantity, goods);
   if (!isInBill && !isSamePart) {
     throw new InputError(
-      `the bill of ${part} does not make ${formatMeasurement(quantity, unit)} from only these goods`,
+      `the bill of ${part} does not make ${formatQuantity(quantity, unit)} from only these goods`,
       `${KEEP_BATCH}, and then record a batch of ${part}.`,
       "MATERIAL_MISMATCH",
     );
@@ -129,7 +129,7 @@ export async function planProcessedBatch(client: TaskClient, goods: LotQuantitie
   const bestBefore = stock.toSorted(byExpiryThenAge)[0]?.bestBefore;
 
   const notes = [
-    `The goods become ${formatMeasurement(quantity, unit)} of ${part}, batch ${number}. That batch starts without certificates or a verdict.`,
+    `The goods become ${formatQuantity(quantity, unit)} of ${part}, batch ${number}. That batch starts without certificates or a verdict.`,
   ];
   if (!isInBill) {
     notes.push(

@@ -1,6 +1,6 @@
 /** Finds the caller's lots and units that came from one delivery. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, shortId } from "@touchmark/client/text";
+import { formatQuantity, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantity } from "@touchmark/core";
 import {
   type AdjustedGoods,
@@ -93,7 +93,7 @@ export async function pickAdjustedGoods(
 
       missing -= quantity;
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });
-      lines.push({ label, value: `${formatMeasurement(quantity, unit)} from ${shortId("lot", lot)}` });
+      lines.push({ label, value: `${formatQuantity(quantity, unit)} from ${shortId("lot", lot)}` });
     }
 
     if (missing > 0 && wanted.positions) {
@@ -105,7 +105,7 @@ export async function pickAdjustedGoods(
     }
     if (missing > 0) {
       throw new InputError(
-        `your unreserved stock of ${label} from ${shipment.reference} is short by ${formatMeasurement(missing, unit)}`,
+        `your unreserved stock of ${label} from ${shipment.reference} is short by ${formatQuantity(missing, unit)}`,
         "Name less, or name the lot. The supplier can credit goods that you no longer have.",
         "QUANTITY_EXCEEDED",
       );

@@ -1,7 +1,7 @@
 /** One list of members' shipments, despatches to outside partners and receipts from them. */
 import { NAME_CHARACTERS_MAX, type Page, type Period, RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatQuantity } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must, type Nanos } from "@touchmark/core";
 import { batchDetails, batches, lots, type Shipment, shipments } from "@touchmark/state";
 import { tableColumns } from "../../declarations/output-kinds.ts";
@@ -193,7 +193,7 @@ async function describeGoods(client: TaskClient, items: readonly Goods[]): Promi
   const quantity = first.reduce((sum, it) => sum + it.quantity, 0);
   const title = version && (await findVersionTitle(client, version).catch(ignoreDenial));
   const more = parts.size > 1 ? `, and ${parts.size - 1} more` : "";
-  return `${formatMeasurement(quantity, unit)}${title ? ` of ${title}` : ""}${more}`;
+  return `${formatQuantity(quantity, unit)}${title ? ` of ${title}` : ""}${more}`;
 }
 
 type ListedRow = ShipmentRow & { readonly goods: string };

@@ -2,7 +2,7 @@
 
 import { RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { formatMeasurement, formatMoney, shortId } from "@touchmark/client/text";
+import { formatMoney, formatQuantity, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isGoingBack,
@@ -148,7 +148,7 @@ export async function readPacking(
 /** For example "5pcs missing, 2pcs damaged". */
 export function describeShortfall(found: Readonly<Record<Shortfall, number>>, unit: string): string {
   return SHORTFALLS.filter((it) => found[it] > 0)
-    .map((it) => `${formatMeasurement(found[it], unit)} ${it}`)
+    .map((it) => `${formatQuantity(found[it], unit)} ${it}`)
     .join(", ");
 }
 
@@ -200,7 +200,7 @@ async function describeAdjustments(
       "fewer received": it?.lower,
       "more received": it?.raise,
     }).flatMap(([label, quantity]) =>
-      quantity ? [`Item ${at + 1}: ${formatMeasurement(quantity, unit)} ${label}`] : [],
+      quantity ? [`Item ${at + 1}: ${formatQuantity(quantity, unit)} ${label}`] : [],
     );
   });
 }

@@ -1,4 +1,21 @@
+import { WARNING_KINDS } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { isEvent, type Named, recalls } from "@touchmark/state";
+import type { TaskClient } from "../../runtime/client.ts";
 import type { Domain, InboxTexts } from "../../runtime/domain.ts";
+
+/** Goods can have several warnings, so each event names its own, in the words of the page's notice. */
+async function markTitle(client: TaskClient, event: Named): Promise<string | undefined> {
+  if (!isEvent(event, "recall.marked", "recall.cleared")) return undefined;
+  const isAdded = event.kind === "recall.marked";
+
+  const notice = await client.get(recalls, event.recall).catch(ignoreDenial);
+  if (notice === undefined) return isAdded ? "Warning added" : "Warning removed";
+
+  const { describeWarning } = await import("../../records/warnings.ts");
+  const warning = describeWarning({ kind: WARNING_KINDS[notice.cause], detail: notice.reason });
+  return isAdded ? warning : `Warning removed (${warning})`;
+}
 
 export const recallsDomain: Domain = {
   name: "recalls",
@@ -8,7 +25,7 @@ export const recallsDomain: Domain = {
   reads: () => import("./reads.ts"),
   entities: ["recalls"],
   records: { rcll: { isSearched: true } },
-  events: { "recall.marked": "Affected by a recall or a warning" },
+  eventTitle: markTitle,
   inbox: {
     "recall.quarantine": {
       summary: "Put your recalled lots in quarantine",

@@ -2,7 +2,7 @@
 
 import { getRecallProgress, type RecallProgress } from "@touchmark/api";
 import { allItems, InputError, op } from "@touchmark/client";
-import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
+import { formatTimestamp, shortId, timeFromText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must, Nanos, utf8Length } from "@touchmark/core";
 import {
   batches,
@@ -75,7 +75,7 @@ export async function describeRecallSource(client: TaskClient, source: RecallSou
     }
     case "machine": {
       const serial = (await client.get(publicMachines, source.id))?.serial;
-      return `the output of ${serial} from ${timeToText(source.from)} to ${timeToText(source.to)}`;
+      return `the output of ${serial} from ${formatTimestamp(source.from)} to ${formatTimestamp(source.to)}`;
     }
     case "units": {
       const [only, second] = source.ids;

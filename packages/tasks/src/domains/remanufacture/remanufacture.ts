@@ -1,7 +1,13 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords, formatMeasurement, quantityIn, timeToText } from "@touchmark/client/text";
+import {
+  durationInWords,
+  formatMeasurement,
+  formatQuantity,
+  formatTimestamp,
+  quantityIn,
+} from "@touchmark/client/text";
 import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
@@ -142,7 +148,7 @@ async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   }
   throw new InputError(
     "your remanufacturing quota for this period is used up",
-    `It renews at ${timeToText(renewal)}. The design's owner can also grant another licence.`,
+    `It renews at ${formatTimestamp(renewal)}. The design's owner can also grant another licence.`,
     "REMANUFACTURE_QUOTA",
     { fix },
   );
@@ -177,7 +183,7 @@ export const remanufactureUnit = task({
       const failed = results.find((it) => !it.isWithin);
       if (failed !== undefined) {
         throw new InputError(
-          `${failed.code} is ${formatMeasurement(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
+          `${failed.code} is ${formatQuantity(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
           "Rework the unit and measure it again, or label it as reconditioned.",
           "OUT_OF_SPECIFICATION",
           { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
@@ -310,8 +316,8 @@ export const recycleUnit = task({
       });
 
       const lines = shares.map((share) => ({
-        label: `${share.class} recovered, of ${formatMeasurement(share.quantity, share.in)}`,
-        value: formatMeasurement(yields.find((it) => it.class === share.class)?.quantity ?? 0, share.in),
+        label: `${share.class} recovered, of ${formatQuantity(share.quantity, share.in)}`,
+        value: formatQuantity(yields.find((it) => it.class === share.class)?.quantity ?? 0, share.in),
       }));
       await client.confirm({
         title: `Recycle ${serial}`,

@@ -3,7 +3,7 @@
 import { type FieldsOf, InputError, ignoreDenial, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { FAULT_TEXT, type Usage, unlessRestricted } from "@touchmark/client/light";
-import { formatTotals, timeToText } from "@touchmark/client/text";
+import { formatTimestamp, formatTotals } from "@touchmark/client/text";
 import {
   fromJson,
   hexToBytes,
@@ -231,7 +231,7 @@ export async function checkedReading(client: TaskClient, reading: SignedReading)
   throw new InputError(
     isLower
       ? `the meter cannot go back from ${formatTotals(device.meters)} to ${formatTotals(values)}`
-      : `the reading of ${timeToText(at)} is not later than the last one, of ${timeToText(device.at)}`,
+      : `the reading of ${formatTimestamp(at)} is not later than the last one, of ${formatTimestamp(device.at)}`,
     "If the device was reset or replaced, a certifier must bind it again.",
     "METER_ROLLBACK",
     bindFix(unit),

@@ -4,7 +4,7 @@ import { isInPeriod, type Period } from "@touchmark/api";
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { parseTolerances } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents } from "@touchmark/client/light";
-import { durationInWords, formatMeasurement } from "@touchmark/client/text";
+import { durationInWords, formatQuantity } from "@touchmark/client/text";
 import { durationFromText, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Certificate,
@@ -83,7 +83,7 @@ export async function describePlan(client: TaskClient, plan: ServicePlan): Promi
     ["Time without readings", plan.meters.length > 0 && `at most ${durationInWords(plan.unmeteredMax)}`],
     ...plan.conditions.map((it) => [
       `Allowed ${it.measured}`,
-      `${formatMeasurement(it.min, it.in)} to ${formatMeasurement(it.max, it.in)}`,
+      `${formatQuantity(it.min, it.in)} to ${formatQuantity(it.max, it.in)}`,
     ]),
     ["Workshops certified under", standard?.code],
     ["Warranty", plan.warranty !== undefined && durationInWords(plan.warranty)],

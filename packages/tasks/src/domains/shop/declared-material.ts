@@ -1,7 +1,7 @@
 /** J-7: the lot that a maker records when it marks an order as made. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatQuantity, quantityIn, shortId } from "@touchmark/client/text";
 import { Quantity } from "@touchmark/core";
 import { designVersions, type Lot, lots, materialLine } from "@touchmark/state";
 import { field } from "../../fields/field.ts";
@@ -52,7 +52,7 @@ async function chooseLot(client: TaskClient, order: PurchaseOrder, { lot, withou
   const only = onlyChoice(
     stock.filter((it) => !it.isRecalled),
     { plural, by: "its id" },
-    ({ id, record }) => `${shortId("lot", id)}  ${formatMeasurement(record.left, record.unit)}`,
+    ({ id, record }) => `${shortId("lot", id)}  ${formatQuantity(record.left, record.unit)}`,
   );
   if (only !== undefined || stock.length === 0) return only?.id;
   // Recording no lot would hide that the units are probably recalled.
@@ -95,6 +95,6 @@ export async function declaredMaterial(
   const quantity = input.used
     ? quantityIn(input.used, record.unit)
     : await estimate(client, order, record, count);
-  const amount = `${formatMeasurement(quantity, record.unit)}${input.used ? "" : " (estimated)"}`;
+  const amount = `${formatQuantity(quantity, record.unit)}${input.used ? "" : " (estimated)"}`;
   return { consumed: [{ lot, quantity }], text: `${amount} of ${record.class} from ${shortId("lot", lot)}` };
 }

@@ -1,7 +1,7 @@
 /** A-5, A-10: between its due date and its final deadline, a late order keeps its usual status on the ledger. */
 import { formatShare } from "@touchmark/client/files";
 import { addNanos, type Nanos } from "@touchmark/core";
-import { escrowTotal, type NextSteps, type Order } from "@touchmark/state";
+import type { NextSteps, Order } from "@touchmark/state";
 import type { TaskClient } from "../../runtime/client.ts";
 import { formatDeadline } from "../../runtime/summary.ts";
 
@@ -12,37 +12,28 @@ export function isLate({ status, terms, tendered }: Order, now: Nanos): boolean 
   return UNDER_WAY.includes(status) && now > terms.dueAt && tendered.length < terms.quantity;
 }
 
-/** Since when the order is late, and when the buyer's money returns. Empty unless it is late. */
+/** Since when the order is late, and what follows. It replaces a view's own text for the deadline. Empty unless it is late. */
 export async function describeLateness(
   client: TaskClient,
   order: Order,
-  next: NextSteps | undefined,
+  next: (NextSteps & { readonly otherwiseText: string }) | undefined,
 ): Promise<readonly string[]> {
   if (next?.otherwise.kind !== "overdue" || !isLate(order, client.now())) return [];
 
   const { terms } = order;
-  const { refund, settlement } = next.otherwise;
   const isShipped = order.shippedAt !== undefined;
-  const money = (amount: number) => client.money(amount, terms.currency);
 
   // A-6: the notice for shipped goods is at least as long as the review window.
   const noticeTerm = await client.parameter("noticeTerm");
   const notice = isShipped && terms.window > noticeTerm ? terms.window : noticeTerm;
   const noticeEnd = formatDeadline(addNanos(next.until, notice));
 
-  // If the buyer pays for some units, the pending outcome states the amounts.
-  const rest = settlement.payable.length > 0 ? 0 : escrowTotal(terms) - refund - settlement.total;
-  const refunds = [
-    refund > 0 && `${await money(refund)} is refunded at that time`,
-    rest > 0 && `${await money(rest)} is refunded on ${noticeEnd}, unless a party opens a dispute`,
-  ].filter((it) => it !== false);
-  const result = refunds.length > 0 ? refunds.join(", and ") : `it settles on ${noticeEnd}`;
-
   const { lateBpsPerDay, lateCapBps } = terms;
   const hasPenalty = lateBpsPerDay > 0 && lateCapBps > 0;
   return [
     `It was due ${formatDeadline(terms.dueAt)}.`,
-    `If it is not ${isShipped ? "delivered" : "shipped"} by ${formatDeadline(next.until)}, ${result}.`,
+    `If it is not ${isShipped ? "delivered" : "shipped"} by ${formatDeadline(next.until)}: ${next.otherwiseText}`,
+    `The notice would end on ${noticeEnd}.`,
     hasPenalty &&
       `Late delivery costs the maker ${formatShare(lateBpsPerDay)} per day, up to ${formatShare(lateCapBps)}.`,
   ].filter((it) => it !== false);

@@ -129,11 +129,10 @@ async function stepSections(
         : `The ${role} (${await participantName(client, by)}) can ${actionsOf(steps, by)}.`,
     ),
   );
-  return [
-    ...(lateNotes.length > 0 ? [{ title: "This order is late", lines: [], notes: lateNotes }] : []),
-    { title: `Until ${formatDeadline(until)}`, lines: [], notes },
-    { title: "If nobody acts by then", lines: [], notes: [otherwiseText] },
-  ];
+
+  const actions = { title: `Until ${formatDeadline(until)}`, lines: [], notes };
+  if (lateNotes.length > 0) return [{ title: "This order is late", lines: [], notes: lateNotes }, actions];
+  return [actions, { title: "If nobody acts by then", lines: [], notes: [otherwiseText] }];
 }
 
 const UNIT_COLUMNS = tableColumns<OrderPage["units"][number]>((out) => ({

@@ -3,7 +3,7 @@
 import { ClientError, type FieldsOf, InputError, op, TransactionError } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
 import { type AuthenticityReason, verifyAuthenticity } from "@touchmark/client/light";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { formatTimestamp, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
 import {
   type ChainHasher,
@@ -172,7 +172,7 @@ export const checkCode = task({
   report({ result: { result, firstUsedAt, warnings } }) {
     const messages = {
       "first use": `${warnings.length === 0 ? "GENUINE: the" : "The"} code matches, and this is its first use`,
-      "already used": `ALREADY USED: the code was first used on ${firstUsedAt && timeToText(firstUsedAt)}`,
+      "already used": `ALREADY USED: the code was first used on ${firstUsedAt && formatTimestamp(firstUsedAt)}`,
       "wrong code": "WRONG CODE: the code does not belong to this unit",
       "scan the seal":
         "SCAN THE SEAL: a seal identifies this unit, so its code does not prove that the item is genuine",

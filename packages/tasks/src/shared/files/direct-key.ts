@@ -2,7 +2,7 @@
 
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { decryptReleasedKey, type EncryptionKeyPair } from "@touchmark/client/files";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { formatTimestamp, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { type FileRequest, fileGrants, fileRequests } from "@touchmark/state";
 import { participantName } from "../../records/names.ts";
@@ -78,7 +78,7 @@ export async function obtainDirectKey(
   if (record.released === undefined) {
     throw new InputError(
       `${owner} has not released the key of ${name} yet`,
-      `Your request waits in their inbox until ${timeToText(record.statusAt)}. Repeat this later, at no further cost. If they do not answer, any access fee is refunded.`,
+      `Your request waits in their inbox until ${formatTimestamp(record.statusAt)}. Repeat this later, at no further cost. If they do not answer, any access fee is refunded.`,
       KEY_PENDING,
     );
   }

@@ -1,5 +1,5 @@
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, formatMoney, printable } from "@touchmark/client/text";
+import { formatMoney, formatQuantity, printable } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   type Adjustment,
@@ -136,7 +136,7 @@ export async function creditSummary(
   return [
     ...rows.map((it) => ({
       label: `Credit for ${it.part}`,
-      value: `${money(it.amount)} for ${formatMeasurement(it.quantity, it.unit)}`,
+      value: `${money(it.amount)} for ${formatQuantity(it.quantity, it.unit)}`,
     })),
     { label: "Credit note", value: money(reduction ?? total) },
     ...(credited > 0 ? [{ label: "Credited earlier", value: money(credited) }] : []),

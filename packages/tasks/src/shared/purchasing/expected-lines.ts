@@ -1,6 +1,6 @@
 /** The goods that a purchase order still expects. */
 
-import { formatMeasurement, formatMoney } from "@touchmark/client/text";
+import { formatMoney, formatQuantity } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
 import { addedAmount, designVersions, type PurchaseOrder, unitOfVersion } from "@touchmark/state";
 import { versionTitle } from "../../records/design-metadata.ts";
@@ -36,7 +36,7 @@ export function describeExpected(
   { part, batch, open, unit }: Omit<ExpectedLine, "line">,
   quantity = open,
 ): string {
-  return `${formatMeasurement(quantity, unit)} of ${part}${batch && `, batch ${batch}`}`;
+  return `${formatQuantity(quantity, unit)} of ${part}${batch && `, batch ${batch}`}`;
 }
 
 /** PO-6: states each quantity that is more than the order has open. */

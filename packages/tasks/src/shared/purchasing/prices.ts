@@ -4,9 +4,8 @@ import { formatShare } from "@touchmark/client/files";
 import {
   baseUnitsOf,
   type CurrencyFormat,
-  formatDecimal,
-  formatMeasurement,
   formatMoney,
+  formatQuantity,
   formatUnit,
 } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
@@ -54,8 +53,8 @@ export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit:
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */
 function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
   const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];
-  if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatMeasurement(per, unit)}`;
-  const price = `${formatDecimal(amount, currency.decimals + zeros.length)} ${currency.code}`;
+  if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatQuantity(per, unit)}`;
+  const price = formatMoney(amount, { ...currency, decimals: currency.decimals + zeros.length });
   return formatUnit(unit) === "pcs" ? price : `${price} per ${formatUnit(unit)}`;
 }
 

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
-import { type CurrencyFormat, formatMeasurement, formatMoney } from "@touchmark/client/text";
+import { type CurrencyFormat, formatMoney, formatQuantity } from "@touchmark/client/text";
 import { Amount, equalBytes } from "@touchmark/core";
 import {
   BPS,
@@ -106,7 +106,7 @@ export async function summaryOfLines(
   return [
     ...table.rows.map((it, index) => ({
       label: `${it.line}. ${it.part}${owners[index]}`,
-      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
+      value: `${formatQuantity(it.quantity, it.unit)}${it.max ? ` (up to ${formatQuantity(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
     })),
     ...table.totals,
   ];

@@ -18,9 +18,9 @@ import { useRecordName } from "../../records/record-link.tsx";
 import { RecordStatus } from "../../records/record-status.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
+import { dateOf } from "../../ui/notation.ts";
 import { TwoLines } from "../../ui/tables/table.tsx";
 import { capitalize } from "../../ui/text.ts";
-import { dateOf } from "../../ui/time.tsx";
 
 function NameOf({ id }: { readonly id: string }) {
   return <>{useRecordName(id) ?? capitalize(recordKindOf(id))}</>;

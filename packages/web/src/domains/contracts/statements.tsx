@@ -16,10 +16,10 @@ import { webColumns } from "../../reads/values.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { TimeChart } from "../../ui/chart.tsx";
+import { dateOf } from "../../ui/notation.ts";
 import { Loaded } from "../../ui/states.tsx";
 import { Table } from "../../ui/tables/table.tsx";
 import { capitalize } from "../../ui/text.ts";
-import { dateOf } from "../../ui/time.tsx";
 
 interface StatementsProps {
   readonly page: ContractPage;

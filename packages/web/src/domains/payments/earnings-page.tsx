@@ -1,5 +1,5 @@
 import { type DailyEarning, type EarningSource, getEarnings } from "@touchmark/api";
-import { type CurrencyFormat, formatDecimal } from "@touchmark/client/text";
+import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -8,6 +8,7 @@ import type { Me } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";
 import { SignedIn } from "../../account/signed-in.tsx";
 import { DesignLink } from "../../records/links.tsx";
+import { MEASURES } from "../../records/measures.ts";
 import { Money } from "../../records/money.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { Card, Stat } from "../../ui/card.tsx";
@@ -66,7 +67,7 @@ function designColumns(currency: string): readonly Column<DesignSums>[] {
       cell: ({ version }) =>
         version === undefined ? "Materials and other files" : <DesignLink version={version} />,
     },
-    part("Sales", "sale"),
+    part(MEASURES.proceeds.name, "sale"),
     part("Royalties", "royalty"),
     part("Access fees", "accessFee"),
     part("Kit fees", "kitFee"),
@@ -92,7 +93,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
     <>
       <div class="columns columns-narrow">
         <Stat label="Total" value={money(sums.total)} note={countOf(sums.payments, "payment")} />
-        <Stat label="Sales" value={money(sums.sale)} note="After royalties, fees and credit notes" />
+        <Stat label={MEASURES.proceeds.name} value={money(sums.sale)} note={MEASURES.proceeds.definition} />
         <Stat label="Royalties" value={money(sums.royalty)} note="For units made" />
         <Stat label="Access fees" value={money(sums.accessFee)} note="For opening your files" />
         <Stat label="Kit fees" value={money(sums.kitFee)} note="For using your settings" />
@@ -104,7 +105,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
           stepMs={period.unit === "day" ? DAY_MS : MONTH_DAYS * DAY_MS}
           series={[{ label: "Earnings", kind: "bars", values: totals.map((it) => it.total) }]}
           formatTime={TIME_FORMATS[period.unit].format}
-          formatValue={(it) => formatDecimal(Math.round(it), decimals)}
+          formatValue={(it) => formatMoney(Math.round(it), { code, decimals })}
         />
       </Card>
       <Card title="By design">

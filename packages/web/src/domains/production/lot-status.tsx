@@ -4,7 +4,7 @@ import type { Found } from "@touchmark/tasks";
 import { BATCH_STATUSES, shownLotStatus, totalsOf } from "@touchmark/tasks/internal/production";
 import { WarningBadges } from "../../records/warnings.tsx";
 import { Badge, statusBadge } from "../../ui/badge.tsx";
-import { dateOf } from "../../ui/time.tsx";
+import { dateOf } from "../../ui/notation.ts";
 
 const StatusBadge = statusBadge(BATCH_STATUSES);
 

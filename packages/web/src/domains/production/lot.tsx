@@ -11,8 +11,8 @@ import { factsOf, outputView } from "../../reads/read-view.tsx";
 import { DesignTitle } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { LockedPartnerNames } from "../../records/partner-names.tsx";
+import { PassportButton } from "../../records/passport-link.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
-import { ButtonLink } from "../../ui/button.tsx";
 import { Time } from "../../ui/time.tsx";
 import { History, type MergedHistory } from "../../views/history.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
@@ -89,7 +89,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {batchTasks}
         {isMine && <RecallButton lot={idToText("lot", id)} />}
         <Certify kind="lot" subject={idToText("lot", id)} />
-        {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
+        {batch && <PassportButton of={idToText("lot", firstLot)} />}
       </>
     ),
     primaryTasks: [tasks.decideLot],

@@ -22,10 +22,11 @@ import { ParticipantLink } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../../tasks/task-controls.tsx";
 import { Badge } from "../../ui/badge.tsx";
+import { dateOf } from "../../ui/notation.ts";
 import { Loaded } from "../../ui/states.tsx";
 import { actionsColumn, TwoLines } from "../../ui/tables/table.tsx";
 import { countOf, humanize } from "../../ui/text.ts";
-import { dateOf, Time } from "../../ui/time.tsx";
+import { Time } from "../../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 

@@ -1,6 +1,6 @@
 /** What the owner of a unit can do in its later life: remanufacture, refurbish and recycle. */
 
-import { formatMeasurement } from "@touchmark/client/text";
+import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
@@ -77,7 +77,7 @@ function Recycle({ id }: Props) {
   const quantities = shares.map((it) => ({
     name: it.class,
     label: `${it.class} recovered`,
-    hint: `At most ${formatMeasurement(it.quantity, it.in)}.`,
+    hint: `At most ${quantityText(it.quantity, it.in)}.`,
     unit: familiarUnit(it.quantity, it.in),
     required: false,
   }));

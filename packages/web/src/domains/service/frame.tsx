@@ -11,6 +11,7 @@ import { allDeclared } from "../../declarations/registry.ts";
 import { valueOfLoad } from "../../network/use-load.ts";
 import { recordView } from "../../reads/read-view.tsx";
 import { UnitSerial } from "../../records/links.tsx";
+import { PassportAnchor } from "../../records/passport-link.tsx";
 import { RecordTasks } from "../../tasks/task-controls.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
@@ -33,9 +34,9 @@ export function CaseCard<K, V extends WarrantyClaim | CoreDeposit, Data>(props: 
   const { unit, read, load, draw, ...tasks } = props;
   const view = useLiveRead(async (client) => recordView(read, await load(client), { unit: undefined }));
   const title = (
-    <a href={`/p/${idToText("unit", unit)}`}>
+    <PassportAnchor of={idToText("unit", unit)}>
       <UnitSerial id={unit} />
-    </a>
+    </PassportAnchor>
   );
   return (
     <li>

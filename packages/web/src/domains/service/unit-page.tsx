@@ -34,18 +34,19 @@ import { useLoad, valueOfLoad } from "../../network/use-load.ts";
 import { webColumns } from "../../reads/values.tsx";
 import { parseId } from "../../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
+import { PassportButton } from "../../records/passport-link.tsx";
 import { WarningNotices } from "../../records/warnings.tsx";
 import { RecordTasks, TaskButton } from "../../tasks/task-controls.tsx";
-import { ButtonLink } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { TimeChart } from "../../ui/chart.tsx";
 import { Details, lines } from "../../ui/details.tsx";
+import { dateOf } from "../../ui/notation.ts";
 import { Notice } from "../../ui/notice.tsx";
 import { Page } from "../../ui/page.tsx";
 import { Loaded } from "../../ui/states.tsx";
 import { Table } from "../../ui/tables/table.tsx";
 import { capitalize, formatCount } from "../../ui/text.ts";
-import { dateOf, Time } from "../../ui/time.tsx";
+import { Time } from "../../ui/time.tsx";
 import { DueTable, UnitLink } from "./due-table.tsx";
 import { SERVICE_TASKS } from "./frame.tsx";
 
@@ -94,7 +95,7 @@ function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView
   }));
   return (
     <>
-      <ButtonLink href={`/p/${text}`}>Passport</ButtonLink>
+      <PassportButton of={text} />
       <RecordTasks tasks={UNIT_TASKS} entity={namedUnits} id={id} record={unit} />
       {canAct && chain[0].device !== undefined && <TaskButton task={relayReadings} />}
       {canAct && (

@@ -1,7 +1,7 @@
 import type { Duration } from "@touchmark/core";
 import { arrivalTime } from "@touchmark/tasks/internal/shop";
 import { useClient } from "../../account/account.ts";
-import { dateOf } from "../../ui/time.tsx";
+import { dateOf } from "../../ui/notation.ts";
 
 const DAY_AND_MONTH = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short" });
 

@@ -91,14 +91,13 @@ export function NextStep({
     <>
       <Heading view={view} next={next} />
       <LateNotice view={view} />
-      {expected === undefined ? (
+      {expected === undefined && view.lateNotes.length === 0 && (
         <p class="muted small">
-          The order {view.lateNotes.length > 0 ? "was" : "is"} due <Time value={order.terms.dueAt} />. If
-          nobody acts by <Time value={next.until} />: {next.otherwiseText}
+          The order is due <Time value={order.terms.dueAt} />. If nobody acts by <Time value={next.until} />:{" "}
+          {next.otherwiseText}
         </p>
-      ) : (
-        <PendingOutcome view={view} next={next} expected={expected} />
       )}
+      {expected !== undefined && <PendingOutcome view={view} next={next} expected={expected} />}
       <div class="row next-step">{children}</div>
       {lacksLicence && (
         <Notice tone="warning" title="You have no licence for this design">

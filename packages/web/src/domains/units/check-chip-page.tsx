@@ -17,6 +17,7 @@ import { tapInAddress } from "../../network/tap-address.ts";
 import { DesignImage } from "../../records/design-image.tsx";
 import { parseId } from "../../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
+import { PassportAnchor, usePassportHref } from "../../records/passport-link.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
@@ -96,6 +97,7 @@ function Product({ seal, unitId, unit }: Subject) {
 
 function Challenge({ id, seal, unitId, unit, chip }: Subject) {
   const start = useAction();
+  const passportHref = usePassportHref(idToText("seal", id));
 
   const check = (present: SealChip) =>
     start({
@@ -113,9 +115,7 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
       },
       onDone(result) {
         saveOwnScan(id, result);
-        // The public passport has no viewer, so it cannot recognise the buyer or the maker.
-        const page = result.unitRecord?.isRoyaltyUnpaid ? "/units/passport" : "/p";
-        openPage(`${page}/${idToText("seal", id)}`);
+        openPage(passportHref);
       },
     });
 
@@ -126,7 +126,8 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
   if (seal.status !== "ACTIVE") {
     return (
       <Notice tone="danger" title="This seal is not active, so its chip cannot be checked">
-        Do not accept the item as genuine. <a href={`/p/${idToText("seal", id)}`}>The passport says why.</a>
+        Do not accept the item as genuine.{" "}
+        <PassportAnchor of={idToText("seal", id)}>The passport says why.</PassportAnchor>
       </Notice>
     );
   }

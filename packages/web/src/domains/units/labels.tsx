@@ -8,6 +8,7 @@ import { JOB_STATUSES } from "@touchmark/tasks/internal/production";
 import { valueOfLoad } from "../../network/use-load.ts";
 import { useCached } from "../../records/cache.ts";
 import { Money } from "../../records/money.tsx";
+import { PassportAnchor } from "../../records/passport-link.tsx";
 import { WarningBadges } from "../../records/warnings.tsx";
 import { statusBadge } from "../../ui/badge.tsx";
 import { LoadingText } from "../../ui/states.tsx";
@@ -48,9 +49,9 @@ export function machineOption({ id, record }: Found<"mach", Machine>) {
 export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
   return (
     <span>
-      <a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
+      <PassportAnchor of={idToText("unit", unit)} aria-label={`Passport of ${serial}`}>
         <bdi>{serial}</bdi>
-      </a>
+      </PassportAnchor>
       <WarningBadges of={idToText("unit", unit)} />
     </span>
   );

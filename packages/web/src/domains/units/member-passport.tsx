@@ -2,6 +2,7 @@
 import "../../passport/passport.css";
 import { type PassportSubject, parseDisclosureId } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
+import { unitUrl } from "@touchmark/standards";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../../account/account.ts";
@@ -25,8 +26,8 @@ function Passport({ subject }: { readonly subject: PassportSubject }) {
     kind: "node",
     trusted: currentChain().trusted,
     hrefOf: (unit) => `/units/passport/${idToText("unit", unit)}`,
-    // A customer cannot open this page. Only a disclosure has an address for a label.
-    publicUrlOf: () => undefined,
+    // A customer cannot reach a channel. There, only a disclosure has an address for a label.
+    publicUrlOf: (product) => (isInChannel() ? undefined : unitUrl(location.origin, product)),
     Model: ModelButton,
   };
   return <PassportPage site={site} request={request} />;

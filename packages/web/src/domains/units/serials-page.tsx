@@ -22,6 +22,7 @@ import { factsOf } from "../../reads/read-view.tsx";
 import { webColumns } from "../../reads/values.tsx";
 import { ListingNote } from "../../records/own-records.tsx";
 import { PartnerNamesIfLocked } from "../../records/partner-names.tsx";
+import { PassportButton } from "../../records/passport-link.tsx";
 import { recordPath, serialPath } from "../../records/record-link.tsx";
 import { Button, ButtonLink } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
@@ -98,7 +99,7 @@ function SerialCard({ item }: { readonly item: NamedSerial }) {
   return (
     <Card title={describeSerialStatus(item)} details={factsOf(showSerial.outputs, item)}>
       <div class="row">
-        {label && <ButtonLink href={`/p/${label}`}>Passport</ButtonLink>}
+        {label && <PassportButton of={label} />}
         <ButtonLink href={`/trace/${record}`}>Trace</ButtonLink>
         {shipment && <ButtonLink href={recordPath(idToText("ship", shipment))}>Open the shipment</ButtonLink>}
         {HELD.includes(status) && <ButtonLink href={recordPath(record)}>Manage</ButtonLink>}

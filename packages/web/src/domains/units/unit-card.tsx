@@ -11,6 +11,7 @@ import { DesignImage } from "../../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { isMe } from "../../records/own-records.tsx";
+import { PassportButton } from "../../records/passport-link.tsx";
 import { WarningBadges } from "../../records/warnings.tsx";
 import { Badge } from "../../ui/badge.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
@@ -94,9 +95,7 @@ export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType
         ]}
       />
       <div class="row unit-actions">
-        <ButtonLink small href={`/p/${idToText("unit", id)}`} label={`Passport of ${serial}`}>
-          Passport
-        </ButtonLink>
+        <PassportButton small of={idToText("unit", id)} label={`Passport of ${serial}`} />
         <ButtonLink small href={`/maintenance/${idToText("unit", id)}`} label={`Maintenance of ${serial}`}>
           Maintenance
         </ButtonLink>

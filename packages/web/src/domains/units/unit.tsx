@@ -5,9 +5,9 @@ import { namedUnits } from "@touchmark/tasks/internal";
 import type { Describe } from "../../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
+import { PassportButton } from "../../records/passport-link.tsx";
 import { NamedLink } from "../../records/record-link.tsx";
 import { Badge } from "../../ui/badge.tsx";
-import { ButtonLink } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { lines } from "../../ui/details.tsx";
 import { Time } from "../../ui/time.tsx";
@@ -33,7 +33,7 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
     actions: (
       <>
         <Certify kind="unit" subject={idToText("unit", id)} />
-        {!isHeld && <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>}
+        {!isHeld && <PassportButton of={idToText("unit", id)} />}
       </>
     ),
     hasFactsFirst: !isHeld,

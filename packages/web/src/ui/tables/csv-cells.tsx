@@ -19,7 +19,7 @@ const SKIPPED = "button, a.button, dialog, svg, img, input, select, [aria-hidden
 const SEPARATED = "div, p, li, dd, .badge";
 const FULL_ID = /\b(?:[a-z]{3,5}1[02-9ac-hj-np-z]{32,}|[0-9a-f]{64})\b/g;
 const MONEY = /^([+−-]?)(\d+(?:\.\d+)?) (\S+)$/;
-const GROUPED_NUMBER = /^\d{1,3}(?:,\d{3})+(?:\.\d+)?$/;
+const THOUSANDS_SEPARATOR = /(?<=\d),(?=\d{3}(?!\d))/g;
 /** Marks the edge of a block until the text is joined. */
 const BREAK = "\u2029";
 
@@ -47,9 +47,11 @@ function readCell(cell: Element, rowIds: readonly string[], isNumber: boolean): 
     .map((it) => it.replaceAll(/\s+/g, " ").trim())
     .filter((it) => it !== "" && it !== NO_VALUE);
   const text = withFullIds(blocks.join("; "), [...rowIds, ...links]);
-  const [, sign, amount, currency] = (cell.querySelector(".money") && MONEY.exec(text)) ?? [];
+
+  const ungrouped = text.replaceAll(THOUSANDS_SEPARATOR, "");
+  const [, sign, amount, currency] = (cell.querySelector(".money") && MONEY.exec(ungrouped)) ?? [];
   if (currency !== undefined) return { text: `${sign === "" || sign === "+" ? "" : "-"}${amount}`, currency };
-  return { text: isNumber && GROUPED_NUMBER.test(text) ? text.replaceAll(",", "") : text };
+  return { text: isNumber ? ungrouped : text };
 }
 
 /** `idsOf` gives full ids whose short forms may appear in the row. */

@@ -192,14 +192,23 @@ function outcomeTitle({ order: { status, shippedAt }, party }: PurchaseView): st
   return isBuyer ? "Has your order arrived?" : "The buyer has not confirmed receipt";
 }
 
-/** What follows the deadline of an order that is being made or is on its way. */
-function AfterDeadline({ view, next: { otherwise } }: OpenProps) {
-  if (otherwise.kind !== "overdue") return null;
+/** What follows the deadline of an order that is being made or is on its way. A late order's notice says it instead. */
+function AfterDeadline({
+  view,
+  next: { otherwise, until },
+  condition,
+}: OpenProps & { readonly condition: string }) {
+  if (otherwise.kind !== "overdue" || view.lateNotes.length > 0) return null;
   const isPaid = otherwise.settlement.payable.length > 0;
   const forBuyer = isPaid ? "the maker is paid" : "you get your money back";
   const forMaker = isPaid ? "you are paid" : "the buyer is refunded";
   const result = view.party === "buyer" ? forBuyer : forMaker;
-  return <>both sides get a last period to report a problem. If nobody does, {result}.</>;
+  return (
+    <>
+      If {condition} by <Time isDate value={until} />, both sides get a last period to report a problem. If
+      nobody does, {result}.
+    </>
+  );
 }
 
 function BuyerStage(props: OpenProps) {
@@ -231,15 +240,15 @@ function BuyerStage(props: OpenProps) {
           status === "READY" ? "Your order is made, and will ship soon" : <>{maker} is making your order</>
         }
       >
-        It should arrive by {arrival}. If it has not shipped by {deadline}, <AfterDeadline {...props} />
+        It should arrive by {arrival}. <AfterDeadline {...props} condition="it has not shipped" />
       </Stage>
     );
   }
 
   return (
     <Stage title="Your order is on its way" actions={<Responses {...props} />}>
-      It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by{" "}
-      {deadline}, <AfterDeadline {...props} />
+      It should arrive by {arrival}. If it is lost or wrong, report a problem.{" "}
+      <AfterDeadline {...props} condition="you have not answered" />
     </Stage>
   );
 }
@@ -387,7 +396,7 @@ function MakerStage(props: OpenProps) {
   );
   return (
     <Stage title="Waiting for the buyer to confirm receipt" actions={actions}>
-      If the buyer has not answered by <Time isDate value={next.until} />, <AfterDeadline {...props} />
+      <AfterDeadline {...props} condition="the buyer has not answered" />
     </Stage>
   );
 }

@@ -23,6 +23,7 @@ import { countryName } from "../../../records/countries.ts";
 import { DesignImage } from "../../../records/design-image.tsx";
 import { DocumentButton } from "../../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../../records/links.tsx";
+import { PassportAnchor } from "../../../records/passport-link.tsx";
 import { AmountRow } from "../../../records/payouts.tsx";
 import { PreviewColour } from "../../../records/preview-colour.ts";
 import { Badge } from "../../../ui/badge.tsx";
@@ -61,9 +62,9 @@ function PassportLinks({ units }: Pick<ViewProps["view"], "units">) {
       <ul class="row disclosed small">
         {units.map(({ id, serial }) => (
           <li key={serial}>
-            <a href={`/p/${idToText("unit", id)}`}>
+            <PassportAnchor of={idToText("unit", id)}>
               <bdi>{serial}</bdi>
-            </a>
+            </PassportAnchor>
           </li>
         ))}
       </ul>
