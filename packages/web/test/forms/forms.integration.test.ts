@@ -194,7 +194,7 @@ test("pages write amounts, quantities and dates in one notation, and a history n
     [`/purchase-orders/${purchase}`]: "18,900.00 EUR",
     [`/records/${lot}`]: "1,800\u00a0pcs",
     [`/orders/${ids["ordr"]}`]: "The order is due",
-    [`/orders/${ids["disputed"]}`]: "Cracked",
+    [`/orders/${ids["disputed"]}`]: "27.39 EUR",
     [`/designs/${ids["vers"]}`]: "18\u00a0g",
     "/shipments": "5\u00a0pcs of WASHER",
     "/inbox": "EUR",

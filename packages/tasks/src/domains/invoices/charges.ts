@@ -1,6 +1,6 @@
 /** Reads the charge of an invoice or a settled order with proofs, for its export. */
 import { InputError } from "@touchmark/client";
-import { COMMAND_NOTATION, formatDecimal, formatMoney, shortId } from "@touchmark/client/text";
+import { formatDecimal, shortId } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import type { Charge } from "@touchmark/standards";
 import {
@@ -19,7 +19,7 @@ import {
 import { versionTitle } from "../../records/design-metadata.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
-import { partyOf, purchaseCharge } from "./purchase-charges.ts";
+import { invoiceMoney, partyOf, purchaseCharge } from "./purchase-charges.ts";
 
 type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
 
@@ -30,11 +30,6 @@ const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   advance: "Unpaid advance on the order of",
   recourse: "Recourse for an unpaid invoice for",
 };
-
-/** An e-invoice is the same file, whether a command or a page writes it. */
-export async function invoiceMoney(client: TaskClient, amount: number, currency: string): Promise<string> {
-  return formatMoney(amount, await client.currency(currency), COMMAND_NOTATION.number);
-}
 
 function termsOf({ lateInterest: { bpsPerYear, capBps } }: Invoice): string {
   const payment = "Payable on the Touchmark ledger, which debits any unpaid amount on the due date.";

@@ -1,13 +1,18 @@
 /** Reads the charge of a receipt or a credit note with proofs, for its export. */
 
 import { InputError } from "@touchmark/client";
+import { COMMAND_NOTATION, formatMoney } from "@touchmark/client/text";
 import { type Id, idToText, must } from "@touchmark/core";
 import type { Charge, LedgerParty } from "@touchmark/standards";
 import { type CreditNote, creditNotes, grossPrice, shipments } from "@touchmark/state";
 import { participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { readChargedLines } from "../../shared/purchasing/credit-page.ts";
-import { invoiceMoney } from "./charges.ts";
+
+/** An e-invoice is the same file, whether a command or a page writes it. */
+export async function invoiceMoney(client: TaskClient, amount: number, currency: string): Promise<string> {
+  return formatMoney(amount, await client.currency(currency), COMMAND_NOTATION.number);
+}
 
 export async function partyOf(client: TaskClient, id: Id<"acct">): Promise<LedgerParty> {
   return { id: idToText("acct", id), name: await participantName(client, id) };

@@ -371,7 +371,7 @@ function Made({ view }: Pick<ActionProps, "view">) {
 }
 
 function MakerStage(props: OpenProps) {
-  const { view, delivery, next } = props;
+  const { view, delivery } = props;
   const { status } = view.order;
   if (status === "PLACED") return <NewOrder {...props} />;
   if (status === "ACCEPTED" || status === "MAKING") {
