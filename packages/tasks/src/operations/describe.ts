@@ -200,9 +200,12 @@ function handlesGoods(op: Op): boolean {
   return Object.values(scopeOf(registry.operationSchema.shape, op)?.shapes ?? {}).some(hasQuantity);
 }
 
+/** In either notation, such as "1200pcs" or "1,200 pcs". */
+const QUANTITY = /(?:\d{1,3},(?=\d{3}))*[\d.]+\s?\p{L}+/gu;
+
 function mentionsAll(summaries: readonly Summary[], quantities: readonly string[]): boolean {
   const text = summaries.flatMap((it) => [it.title, ...it.lines.map(({ value }) => value)]).join("\n");
-  const mentioned = new Set(text.match(/[\d.]+\s?\p{L}+/gu)?.map((it) => it.replace(/\s/, "")));
+  const mentioned = new Set(text.match(QUANTITY)?.map((it) => it.replace(/\s/, "")));
   return quantities.every((it) => mentioned.has(it.replace(" ", "")));
 }
 

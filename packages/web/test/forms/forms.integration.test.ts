@@ -172,11 +172,10 @@ test("no page offers an action that the record's state or the viewer's role rule
   }
 });
 
-/** A word in one element must not run into the next. A hint's examples are input, which has no separators. */
+/** A word in one element must not run into the next. */
 function textOf({ body }: Screen): string {
-  const elements = [...body.querySelectorAll("*")].filter((it) => !it.closest(".hint"));
-  const nodes = elements.flatMap((it) => [...it.childNodes]).filter((it) => it.nodeName === "#text");
-  return nodes.map((it) => it.textContent).join("\n");
+  const nodes = [...body.querySelectorAll("*")].flatMap((it) => [...it.childNodes]);
+  return nodes.flatMap((it) => (it.nodeName === "#text" ? [it.textContent] : [])).join("\n");
 }
 
 test("pages write amounts, quantities and dates in one notation, and a history names each warning", async () => {
