@@ -1,6 +1,7 @@
 import { WARNING_KINDS } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { isEvent, type Named, recalls } from "@touchmark/state";
+import { describeWarning } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Domain, InboxTexts } from "../../runtime/domain.ts";
 
@@ -12,7 +13,6 @@ async function markTitle(client: TaskClient, event: Named): Promise<string | und
   const notice = await client.get(recalls, event.recall).catch(ignoreDenial);
   if (notice === undefined) return isAdded ? "Warning added" : "Warning removed";
 
-  const { describeWarning } = await import("../../records/warnings.ts");
   const warning = describeWarning({ kind: WARNING_KINDS[notice.cause], detail: notice.reason });
   return isAdded ? warning : `Warning removed (${warning})`;
 }

@@ -12,7 +12,7 @@ export function isLate({ status, terms, tendered }: Order, now: Nanos): boolean 
   return UNDER_WAY.includes(status) && now > terms.dueAt && tendered.length < terms.quantity;
 }
 
-/** Since when the order is late, and what follows. It replaces a view's own text for the deadline. Empty unless it is late. */
+/** Since when the order is late, and what follows. A view shows it instead of `otherwiseText`. Empty unless it is late. */
 export async function describeLateness(
   client: TaskClient,
   order: Order,
