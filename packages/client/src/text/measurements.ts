@@ -223,7 +223,7 @@ export function quantityText(value: number, unit: string): string {
   return name === "" ? number : `${number}\u00a0${name}`;
 }
 
-/** For a text that commands and pages share: "1200pcs" in a command, and "1,200 pcs" on a page. */
+/** For sentences that commands and pages share: "1200pcs" in a command, and "1,200 pcs" on a page. */
 export function formatQuantity(value: number, unit: string): string {
   return currentNotation().hasSpaceBeforeUnit ? quantityText(value, unit) : formatMeasurement(value, unit);
 }
