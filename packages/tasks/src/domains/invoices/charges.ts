@@ -19,7 +19,7 @@ import {
 import { versionTitle } from "../../records/design-metadata.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
-import { partyOf, purchaseCharge } from "./purchase-charges.ts";
+import { invoiceMoney, partyOf, purchaseCharge } from "./purchase-charges.ts";
 
 type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
 
@@ -68,7 +68,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
       "All or part of this claim has been assigned. A payment on the ledger reaches every holder.",
     ...(goods?.notes ?? []),
     credited > 0 &&
-      `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
+      `Separate credit notes reduce the amount due by ${await invoiceMoney(client, credited, invoice.currency)}.`,
     isWaived && "The paid amount includes a part that its holder waived.",
   ];
 
@@ -159,7 +159,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
 
   const fees = outcome.inspection;
   const shipping = outcome.charges?.shipping ?? 0;
-  const money = (amount: number) => client.money(amount, terms.currency);
+  const money = (amount: number) => invoiceMoney(client, amount, terms.currency);
   const notes = [
     fees > 0 && `The buyer also paid ${await money(fees)} to the inspector. That amount is not included.`,
     shipping > 0 && `The price includes ${await money(shipping)} for shipping, before tax.`,

@@ -1,4 +1,21 @@
+import { WARNING_KINDS } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { isEvent, type Named, recalls } from "@touchmark/state";
+import { describeWarning } from "../../records/warnings.ts";
+import type { TaskClient } from "../../runtime/client.ts";
 import type { Domain, InboxTexts } from "../../runtime/domain.ts";
+
+/** Goods can have several warnings, so each event names its own, in the words of the page's notice. */
+async function markTitle(client: TaskClient, event: Named): Promise<string | undefined> {
+  if (!isEvent(event, "recall.marked", "recall.cleared")) return undefined;
+  const isAdded = event.kind === "recall.marked";
+
+  const notice = await client.get(recalls, event.recall).catch(ignoreDenial);
+  if (notice === undefined) return isAdded ? "Warning added" : "Warning removed";
+
+  const warning = describeWarning({ kind: WARNING_KINDS[notice.cause], detail: notice.reason });
+  return isAdded ? warning : `Warning removed (${warning})`;
+}
 
 export const recallsDomain: Domain = {
   name: "recalls",
@@ -9,7 +26,7 @@ export const recallsDomain: Domain = {
   states: () => import("./states.ts"),
   entities: ["recalls"],
   records: { rcll: { isSearched: true } },
-  events: { "recall.marked": "Affected by a recall or a warning" },
+  eventTitle: markTitle,
   inbox: {
     "recall.quarantine": {
       summary: "Put your recalled lots in quarantine",
