@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
-import { equipMaker, handOverLot, makeStock, publishProduct } from "@touchmark/devnet";
+import { equipMaker, handOverLot, makeStock, PREFIXES, publishProduct } from "@touchmark/devnet";
 import { createLot, quarantineLot, splitLot } from "@touchmark/tasks/production";
 import { despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { createRecall } from "@touchmark/tasks/recalls";
@@ -114,20 +114,33 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   expect(await devnet.run("production stock --status QUARANTINED --as max")).toContain(material);
 });
 
-test("the supply chain of a lot leads to its customer, a quarantine and a recall, and admits a pruned node", async () => {
+test("the supply chain of a lot leads to its customer, a lost pallet and a recall, and admits a pruned node", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Wax")];
-  const { lot } = await createLot(sue, { material, quantity: parseMeasurement("5kg") });
+  const { lot } = await createLot(sue, { material, quantity: parseMeasurement("6kg") });
   const sale = {
     reference: material,
     to: actors.account("max"),
-    lots: [{ id: lot, quantity: parseMeasurement("2kg") }],
+    lots: [{ id: lot, quantity: parseMeasurement("3kg") }],
+    perPallet: parseMeasurement("1kg"),
+    prefix: PREFIXES.sue,
   };
-  await receiveShipment(await clientOf("max"), { shipment: (await despatchShipment(sue, sale)).id });
+  const { id: shipment, ssccs } = await despatchShipment(sue, sale);
+  await receiveShipment(await clientOf("max"), { shipment, scans: ssccs.slice(1) });
+
   const page = await visit(`/trace/${idToText("lot", lot)}`, "sue");
+  expect(await card(page, "Your stock").innerText()).toMatch(/3\skg\s+1\skg unaccounted for/);
+  await card(page, "Your stock").getByRole("link").click();
+  await button(card(page, "Unaccounted for"), "Record as found").waitFor();
+  await button(page, "Put in quarantine").waitFor();
+  expect(await page.locator("main").innerText()).toMatch(/Unaccounted for\s*1\skg.*Left\s*3\skg/s);
+  expect(await button(page, "Release").count()).toBe(0);
+  await checkLayout(page, "batch with missing goods");
+
+  await page.goBack();
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+2\skg/);
   await press(page, "Quarantine 1 lot");
   await submitForm(page, "Recall affected goods", { Reason: `${material} melts` });
-  await button(page, /3\skg in stock.*Recalled.*In quarantine/).waitFor();
+  await button(page, /3\skg in stock.*1\skg unaccounted for.*Recalled.*In quarantine/).waitFor();
   await card(page, "1 open recall")
     .getByText(/0 of 2\skg recovered/)
     .waitFor();
@@ -243,6 +256,9 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
     `shipment return ${note} --goods ${valve}=7 --reference ${replaced} --reason Seized --replace --as mia`,
     `shipment receive ${refunded} --as max`,
     `shipment receive ${replaced} --as max`,
+    `shipment despatch LOST-${batch} --to mia --part ${valve}=6 --as max`,
+    `shipment receive LOST-${batch} --missing 1=all --as mia`,
+    `production lot write-off ${batch} 2 --as max`,
   ])
     await devnet.run(command);
 
@@ -276,7 +292,11 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   await goTo(page, `/recalls?q=${batch}`);
   await page.getByRole("link", { name: `${batch} leaks` }).click();
   expect.soft(await textOf("Affected lots")).not.toMatch(/Supplier/i);
-  expect.soft(await textOf("Affected lots")).toMatch(/47 pcs/);
+  expect.soft(await textOf("Affected lots")).toMatch(/39 pcs 6 pcs/);
+  const whereabouts = await textOf("Where the goods are");
+  expect.soft(whereabouts).toMatch(/Total In quarantine At customers Written off Unaccounted for/i);
+  expect.soft(whereabouts).toMatch(/50 pcs 39 pcs 3 pcs 2 pcs 6 pcs/);
+  await checkLayout(page, "recall with lost, returned and scrapped goods");
   const recall = new URL(page.url()).pathname;
   await goTo(page, recall, "mia");
   expect.soft(await textOf("Affected lots")).toMatch(/Supplier.*3 pcs.*max/i);

@@ -67,6 +67,8 @@ const partStock = tuple({
   /** Not in quarantine, but failed, recalled, blocked or expired. */
   unusable: Quantity.schema,
   inTransit: Quantity.schema,
+  /** Reported missing by a receipt, and neither found nor written off. */
+  unaccounted: Quantity.schema,
 });
 
 const openOrderLine = tuple({

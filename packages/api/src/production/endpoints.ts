@@ -53,6 +53,9 @@ export const TRACE_RECORDS_MAX = 20;
 
 const company = optional(idSchema("acct"));
 
+/** The part of a lot's `left` that a receipt reported missing, and that nobody has found or written off. */
+const unaccounted = trailing(Quantity.schema);
+
 export const tracedLot = tuple({
   id: idSchema("lot"),
   material: className,
@@ -64,6 +67,7 @@ export const tracedLot = tuple({
   /** The company from which the caller got the lot, and the one to which it passed the lot on. */
   supplier: company,
   customer: company,
+  unaccounted,
 });
 export type TracedLot = ValueOf<typeof tracedLot>;
 
@@ -129,6 +133,8 @@ export type TraceEdge = ValueOf<typeof traceEdge>;
 const lotBalance = tuple({
   total: tracedQuantity,
   inStock: tracedQuantity,
+  /** Reported missing by a receipt, and neither found nor written off. */
+  unaccounted: tracedQuantity,
   /** Includes merges. */
   split: tracedQuantity,
   consumed: tracedQuantity,
@@ -146,7 +152,7 @@ export const traceNode = tuple({
   /** A batch number, material, serial number or reference. */
   name: searchLine,
   version: optional(idSchema("vers")),
-  /** Absent once the caller has sold the goods. */
+  /** Absent once the caller has sold the goods. UNACCOUNTED if all that is left of a lot is missing. */
   status: optional(text(1, 16)),
   unit: optional(unitName),
   balance: optional(lotBalance),
@@ -203,13 +209,19 @@ export const STOCK_STATUSES = ["ANY", "OPEN", "IN_TRANSIT", "QUARANTINED", "BLOC
 /** Equal for a company's lots of one batch. It has no other meaning. */
 const batchKey = text(1, 64);
 
-const stockLot = tuple({ id: idSchema("lot"), record: lots.value, number: optional(batchNumber), batchKey });
+const stockLot = tuple({
+  id: idSchema("lot"),
+  record: lots.value,
+  number: optional(batchNumber),
+  batchKey,
+  unaccounted,
+});
 export type StockLot = ValueOf<typeof stockLot>;
 
 export const listStock = get("/v1/stock", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the lots that a company has in stock, with their batch numbers. The lots of one batch are adjacent, and have the same `batchKey`. In members mode, only the company, its staff and its auditors can read the list.",
+    "Lists the lots that a company has in stock, with their batch numbers. The lots of one batch are adjacent, and have the same `batchKey`. `unaccounted` is the part of `left` that a receipt reported missing, and is not stock. In members mode, only the company, its staff and its auditors can read the list.",
   query: {
     owner: idParameter("acct"),
     part: optionalId(
@@ -251,6 +263,9 @@ const stockBatch = tuple({
       status: choice(["OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"]),
       left: Quantity.schema,
       reserved: Quantity.schema,
+      unaccounted,
+      /** The shipment whose receipt reported that quantity. */
+      missingFrom: trailing(idSchema("ship")),
     }),
     0,
     BATCH_LOTS_MAX,
@@ -300,7 +315,11 @@ export const getBatchTotals = get("/v1/stock/totals", {
   visibility: visibilityOf(lots),
   description:
     "Adds up the movements of the company's whole batch to which a lot belongs. `totals` is absent if the company has no such batch, if the batch has too many lots, or if the node lacks early blocks.",
-  query: { owner: idParameter("acct"), lot: idParameter("lot") },
+  query: {
+    owner: idParameter("acct"),
+    lot: idParameter("lot"),
+    recall: optionalId("rcll", "Only the movements of the lots that this recall has reached."),
+  },
   response: jsonResponse("The totals.", tuple({ totals: optional(batchTotals) })),
   problems: INDEX_PROBLEMS,
 });

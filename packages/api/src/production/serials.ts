@@ -42,6 +42,7 @@ const serialItem = tuple({
     "USED",
     "WRITTEN_OFF",
     "UNKNOWN",
+    "UNACCOUNTED",
   ]),
   /** The job or the assembly. */
   usedIn: optional(idText()),

@@ -20,11 +20,13 @@ import {
   describeCustomerGoods,
   findNamesakes,
   groupSupplyChain,
+  inspectLot,
   piecesOfLot,
   readSupplyChain,
   releaseLot,
   reverseBatch,
   showStock,
+  splitLot,
   writeOffLot,
 } from "@touchmark/tasks/internal/production";
 import * as recalls from "@touchmark/tasks/internal/recalls";
@@ -498,6 +500,61 @@ taskStories("recalls", {
     expect(warning).toContain("--acknowledge-warnings");
     expect(warning).not.toContain("Run `");
     await story.run(`${receipt} --acknowledge-warnings`);
+  },
+
+  async "missing goods are unaccounted for until they are found or written off"(story) {
+    const mia = (line: string) => story.run(`${line} --as mia`);
+    const totals = () => story.json("production lot show C-1 --as mia");
+    const deliver = async (reference: string, quantity: number, differences: string) => {
+      await mia(`shipment despatch ${reference} --to max --part COG=${quantity}`);
+      await story.run(`shipment receive ${reference} ${differences} --as max`);
+    };
+    await mia("part create COG");
+    await mia("production lot import COG 100 --number C-1");
+
+    await deliver("DN-M1", 20, "--missing 1=all");
+    expect(await mia("production stock --batch C-1")).toMatch(/unaccounted for.*C-1 +80pcs +OPEN +20pcs/is);
+    expect(await mia("production trace C-1")).toMatch(/UNACCOUNTED.*20pcs = 20pcs unaccounted for/s);
+    expect(await story.json("part usage COG --as mia")).toMatchObject({
+      stock: [{ available: "80pcs", unaccounted: "20pcs" }],
+    });
+    const { items } = await showStock(await story.as("mia"), { batchNumber: "C-1" });
+    const lost = idToText("lot", must(items[0]?.lots.at(-1), "the shipped lot"));
+    for (const task of [releaseLot, inspectLot, splitLot])
+      expect(await isOffered(story, task, lost, "mia")).toBe(false);
+    expect(await story.failure(`production lot release ${lost} --as mia`)).toMatch(
+      /unaccounted for.*--found/s,
+    );
+    await mia("production lot count C-1 80 --reason Count");
+    await mia("production lot write-off C-1 1");
+    expect(await totals()).toMatchObject({ left: "79pcs", lost: "1pcs", unaccounted: "20pcs" });
+
+    // Damaged and rejected goods are at hand, also if they share a lot with missing goods.
+    await deliver("DN-M2", 10, "--damaged 1=1 --rejected 1=2");
+    await deliver("DN-M3", 10, "--missing 1=5 --damaged 1=3");
+    expect(await totals()).toMatchObject({ left: "65pcs", despatched: "9pcs", unaccounted: "25pcs" });
+    await mia("production lot release C-1");
+    expect(await story.json("production stock --batch C-1 --as mia")).toMatchObject({
+      onHold: "3pcs",
+      unaccounted: "25pcs",
+    });
+
+    await mia("shipment correct-receipt DN-M3 --goods COG=2 --reference ADD-M3 --reason Found");
+    await story.run("shipment receive ADD-M3 --as max");
+    await mia("production lot quarantine C-1 --found --quantity 4");
+    expect(await totals()).toMatchObject({ left: "69pcs", despatched: "11pcs", unaccounted: "19pcs" });
+    await mia("production lot write-off C-1 17 --missing");
+
+    const { recall } = await story.json("service recall create --lot C-1 --reason Chipped --as mia");
+    expect(await story.json(`service recall show ${recall} --as mia`)).toMatchObject({
+      goods: [
+        { total: "100pcs", inQuarantine: "69pcs", atCustomers: "11pcs", lost: "18pcs", unaccounted: "2pcs" },
+      ],
+    });
+    await mia(`service recall cancel ${recall}`);
+    story.advance("1m");
+    await mia(`service recall release ${recall}`);
+    expect(await totals()).toMatchObject({ left: "69pcs", unaccounted: "2pcs" });
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

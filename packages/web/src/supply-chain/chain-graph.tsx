@@ -9,7 +9,7 @@ import { Maximize, ZoomIn, ZoomOut } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { formatCount, humanize } from "../ui/text.ts";
-import { Flags, flagsOf, KINDS, stockText, totalText } from "./chain-labels.tsx";
+import { Flags, flagsOf, KINDS, stockText, totalText, unaccountedText } from "./chain-labels.tsx";
 import { BoxDialog } from "./chain-tables.tsx";
 
 /** In pixels. The heights match supply-chain.css. */
@@ -35,9 +35,11 @@ function textsOf({ first, members, records }: ChainBox, chain: SupplyChain) {
   const about = [!isGroup && kind, ...products].filter(Boolean).join(" · ");
   return {
     title,
-    lines: [about || "Select to list them", hasNone ? "Kept nothing" : stock && `${stock} in stock`].filter(
-      Boolean,
-    ),
+    lines: [
+      about || "Select to list them",
+      hasNone ? "Kept nothing" : stock && `${stock} in stock`,
+      unaccountedText(records),
+    ].filter(Boolean),
   };
 }
 

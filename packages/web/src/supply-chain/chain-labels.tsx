@@ -34,6 +34,14 @@ export function stockText(nodes: readonly ChainNode[]): string {
   return totalText(nodes.map(({ record }) => ({ quantity: record?.balance?.inStock, unit: record?.unit })));
 }
 
+/** For example "200 pcs unaccounted for". Empty if no goods are missing. */
+export function unaccountedText(nodes: readonly ChainNode[]): string {
+  const total = totalText(
+    nodes.map(({ record }) => ({ quantity: record?.balance?.unaccounted, unit: record?.unit })),
+  );
+  return total && `${total} unaccounted for`;
+}
+
 type Flag = readonly [label: string, tone: Tone];
 
 function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
@@ -42,6 +50,7 @@ function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
     record?.hasFailedInspection && ["Failed inspection", "danger"],
     record?.hasDeviation && ["Deviation", "info"],
     record?.status === "QUARANTINED" && ["In quarantine", "warning"],
+    Boolean(record?.balance?.unaccounted) && ["Unaccounted for", "danger"],
     record?.status === "IN_TRANSIT" && ["In transit", "info"],
     ...(record?.certificates ?? []).map((it): Flag => [`Certified: ${it.standard}`, "success"]),
     kind === "supplier" && id === undefined && ["Not verified", "neutral"],

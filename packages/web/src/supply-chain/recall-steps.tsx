@@ -26,10 +26,11 @@ import { lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { countOf } from "../ui/text.ts";
-import { KINDS, NodeLink, stockText, totalText } from "./chain-labels.tsx";
+import { KINDS, NodeLink, stockText, totalText, unaccountedText } from "./chain-labels.tsx";
 
 const CUSTOMERS_SHOWN = 10;
 const RECALLS_SHOWN = 3;
+const LOTS_SHOWN = 3;
 
 interface StepProps {
   readonly chain: SupplyChain;
@@ -71,7 +72,7 @@ export function Customers({ chain }: StepProps) {
   );
 }
 
-export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps) {
+export function OwnStock({ chain, impact: { stock, unaccounted }, fixed, onDone }: StepProps) {
   const canSend = useCanSend("lot.quarantine");
 
   // A total of the stock that was found would hide the stock that was not.
@@ -85,6 +86,13 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
   const total = isComplete ? stockText(stock) : "The trace is incomplete, so more stock may be affected.";
   return (
     <Card title="Your stock" description={stock.length === 0 && isComplete ? "None was found." : total}>
+      <ShowMore items={unaccounted} step={LOTS_SHOWN}>
+        {(lot) => (
+          <Notice key={lot.key} tone="warning" title={unaccountedText([lot])}>
+            A receipt reported these goods of <NodeLink node={lot} /> as missing. They are not in your stock.
+          </Notice>
+        )}
+      </ShowMore>
       {held.length > 0 && <p class="small">{stockText(held)} in quarantine.</p>}
       {others.length > 0 && (
         <p class="small">
@@ -140,7 +148,8 @@ function Progress({ recall, chain }: { readonly recall: string; readonly chain: 
   );
 }
 
-export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {
+export function Recall({ chain, impact, fixed, onDone }: StepProps) {
+  const { affected, sources, products, resold, unaccounted } = impact;
   const canSend = useCanSend("recall.open");
   const isStaff = useWorkplace() !== undefined;
 
@@ -150,6 +159,9 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
   // The progress of the goods that are recalled so far would hide those that are not.
   const hasProgress = isRecalled && chain.gaps.length === 0;
+
+  const missingText = (recall: string) =>
+    unaccountedText(unaccounted.filter((lot) => recallsOf(lot).some((it) => it.source === recall)));
 
   const scope = scopeText(chain, sources);
   const isBought = chain.root.kind !== "shipment" && !sources.includes(chain.root);
@@ -175,8 +187,11 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
             <a href={`/recalls/${source}`}>
               <bdi>{chain.nodes.get(record)?.name}</bdi>: <bdi>{detail}</bdi>
             </a>
-            <span class="muted">Open it for the notices to outside customers.</span>
+            <span class="muted">
+              Open it to account for all goods, and for the notices to outside customers.
+            </span>
             {hasProgress && <Progress recall={source} chain={chain} />}
+            {hasProgress && missingText(source) && <p>{missingText(source)}</p>}
           </div>
         )}
       </ShowMore>

@@ -74,6 +74,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
 
 const BALANCE_TERMS = [
   ["inStock", "in stock"],
+  ["unaccounted", "unaccounted for"],
   ["split", "split or merged"],
   ["consumed", "consumed"],
   ["shipped", "shipped"],

@@ -21,6 +21,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Present } from "../../indexer/records.ts";
+import { findUnaccounted } from "../production/unaccounted.ts";
 import { findWarnings } from "../recalls/warnings.ts";
 import { awaitsDelivery } from "./rows.ts";
 
@@ -109,14 +110,22 @@ export class UsageReport {
   private async stock(): Promise<Rows<"stock">> {
     const { state, company } = this.request;
     // The goods may have been sold since they were indexed.
-    const inLots = await this.collect<Holding>("SELECT id FROM stock WHERE owner = ? AND version", (id) => {
+    const ownLots = await this.collect("SELECT id FROM stock WHERE owner = ? AND version", (id) => {
       const lot = state.get(lots, storedId("lot", id));
-      if (lot?.version === undefined || !equalBytes(lot.owner, company)) return [];
+      return lot?.version && equalBytes(lot.owner, company) ? [{ id, lot, part: lot.version }] : [];
+    });
+    const missing = await findUnaccounted(
+      this.request,
+      ownLots.map((it) => storedId("lot", it.id)),
+    );
+    const inLots = ownLots.flatMap(({ id, lot, part }): readonly Holding[] => {
       const condition = this.lotCondition(id, lot);
       const reserved = condition === "available" ? lot.reserved : 0;
+      const unaccounted = missing.get(id)?.unaccounted ?? 0;
       return [
-        [lot.version, condition, lot.left - reserved],
-        [lot.version, "reserved", reserved],
+        [part, condition, lot.left - reserved - unaccounted],
+        [part, "reserved", reserved],
+        [part, "unaccounted", unaccounted],
       ];
     });
     const asUnits = await this.collect<Holding>(
@@ -144,6 +153,7 @@ export class UsageReport {
         quarantined: total("quarantined"),
         unusable: total("unusable"),
         inTransit: total("inTransit"),
+        unaccounted: total("unaccounted"),
       };
     }).sort((a, b) => byLabel(a.label, b.label));
   }

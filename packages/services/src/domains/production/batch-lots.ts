@@ -6,6 +6,7 @@ import { batchDetails, batches, type Lot, lots, type StateView } from "@touchmar
 import { textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
+import { findUnaccounted } from "./unaccounted.ts";
 
 /** The ancestors of raw material that are read within the company, and again for each lot that it received. */
 const ANCESTORS_MAX = 128;
@@ -106,8 +107,15 @@ export async function findBatches(
     };
 
     const entries = (await read(ENTRIES)).map((it) => it.id);
-    const stock = (await read(STOCK)).flatMap(({ status, ...lot }) =>
-      status === "EXHAUSTED" || status === "WITHDRAWN" ? [] : [{ ...lot, status }],
+    const held = await read(STOCK);
+    const missing = await findUnaccounted(
+      reader,
+      held.map((it) => it.id),
+    );
+    const stock = held.flatMap(({ status, ...lot }) =>
+      status === "EXHAUSTED" || status === "WITHDRAWN"
+        ? []
+        : [{ ...lot, status, ...missing.get(idToText("lot", lot.id)) }],
     );
     if (entries.length + stock.length > 0) found.push({ key, named, entries, stock, isComplete });
   }

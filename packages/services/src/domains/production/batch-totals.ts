@@ -1,7 +1,7 @@
 /** Adds up a company's rows of `flows` for all its lots of one batch. */
 import type { BatchTotals, TraceEdge } from "@touchmark/api";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { deliveredLots, outsideDeliveries, type StateView, shipments } from "@touchmark/state";
+import { deliveredLots, isMarked, outsideDeliveries, type StateView, shipments } from "@touchmark/state";
 import { marks, numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
@@ -158,21 +158,27 @@ export async function findBatchFlows(reader: Reader, company: Id<"acct">, lot: I
 
 /**
  * Adds up the quantities that entered and left the company's lots of a batch, by cause. Returns undefined if the
- * movements do not cover the whole batch, because a partial total would look like a true one.
+ * movements do not cover the whole batch, because a partial total would look like a true one. With `recall`, only
+ * the lots that it has reached count.
  */
 export async function findBatchTotals(
   reader: Reader,
   company: Id<"acct">,
   lot: Id<"lot">,
+  recall?: Id<"rcll">,
 ): Promise<BatchTotals | undefined> {
   const flows = await findBatchFlows(reader, company, lot);
   if (flows === undefined) return undefined;
 
+  const isCovered = (text: string) =>
+    recall === undefined || isMarked(reader.state, recall, { kind: "lot", id: storedId("lot", text) });
   const movements = (["source", "target"] as const).flatMap((side) =>
-    flows[side].map((row) => ({
-      effects: effectsOf(reader.state, company, row, side),
-      quantity: numberIn(row, "quantity"),
-    })),
+    flows[side]
+      .filter((row) => isCovered(textIn(row, side)))
+      .map((row) => ({
+        effects: effectsOf(reader.state, company, row, side),
+        quantity: numberIn(row, "quantity"),
+      })),
   );
   const total = (name: keyof BatchTotals) =>
     movements.reduce((sum, it) => sum + (it.effects[name] ?? 0) * it.quantity, 0);

@@ -7,7 +7,7 @@ import {
   listStockBatches,
   type TraceNode,
 } from "@touchmark/api";
-import { idFromText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
+import { idFromText, idToText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
 import { isCustom } from "../../api/custom-kinds.ts";
 import { encryptedCursors } from "../../api/encrypted-cursors.ts";
@@ -24,6 +24,7 @@ import { findReceipts } from "./receipts.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
+import { findUnaccounted } from "./unaccounted.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,
@@ -37,11 +38,16 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const page = await findStock(sql, owner, { ...query, range, versions });
 
     const state = service.chain.view;
+    const missing = await findUnaccounted(
+      { sql, state },
+      page.items.map((it) => it.id),
+    );
     const items = page.items.flatMap(({ id, batchKey }) => {
       const record = state.get(lots, id);
       // The lot may have been sold since it was indexed.
       if (record === undefined || !viewer.canSeeEntry(lots, id, record)) return [];
-      return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number, batchKey }];
+      const number = record.batch && state.get(batches, record.batch)?.number;
+      return [{ id, record, number, batchKey, unaccounted: missing.get(idToText("lot", id))?.unaccounted }];
     });
     return { items, next: page.next };
   }),
@@ -54,10 +60,12 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
     return { items: await findBatches(reader, query.owner, ids) };
   }),
-  route(getBatchTotals, async (service, { query: { owner, lot }, viewer }) => {
+  route(getBatchTotals, async (service, { query: { owner, lot, recall }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
     const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
-    return { totals: service.chain.first <= 1 ? await findBatchTotals(reader, owner, lot) : undefined };
+    return {
+      totals: service.chain.first <= 1 ? await findBatchTotals(reader, owner, lot, recall) : undefined,
+    };
   }),
   route(listBatchHistory, async (service, { query: { owner, lot, after, limit }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));

@@ -21,6 +21,7 @@ import {
 import { numberIn, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
+import { findLotCondition } from "./unaccounted.ts";
 
 type Place = Pick<SerialItem, "status"> & Partial<SerialItem>;
 
@@ -79,7 +80,7 @@ export class SerialItems {
     const batch = lot.batch;
     const record = idToText("lot", id);
     const isHeld = this.isCompany(lot.owner) && hasPosition(lot.positions ?? [], position);
-    const place = isHeld ? await this.placeOfStock(record, lot) : await this.placeAfter(id, position);
+    const place = isHeld ? await this.placeOfStock(id, lot) : await this.placeAfter(id, position);
     if (place === undefined) return undefined;
 
     const { version, maker, number: batchNumber } = must(state.get(batches, batch), "the lot's batch");
@@ -118,8 +119,9 @@ export class SerialItems {
     return { status: customer ? "DELIVERED" : "UNKNOWN", customer };
   }
 
-  private async placeOfStock(record: string, { status }: Lot): Promise<Place> {
-    if (status === "IN_TRANSIT") return (await this.transit(record)) ?? { status };
+  private async placeOfStock(id: Id<"lot">, lot: Lot): Promise<Place> {
+    const { status } = await findLotCondition(this.reader, id, lot);
+    if (status === "IN_TRANSIT") return (await this.transit(idToText("lot", id))) ?? { status };
     if (status === "EXHAUSTED" || status === "WITHDRAWN") return { status: "WRITTEN_OFF" };
     return { status: status === "OPEN" ? "IN_STOCK" : status };
   }

@@ -46,6 +46,7 @@ import { type Condition, numberIn, type Row, textIn } from "../../indexer/databa
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { type Reader, type Scope, scopeOf } from "../../indexer/trading-partners.ts";
 import { findRoundTrips } from "./round-trips.ts";
+import { findLotCondition } from "./unaccounted.ts";
 
 /** The rows of `flows` that one request may read. A batch can become 65,536 units. */
 const FLOW_ROWS_MAX = 200_000;
@@ -93,6 +94,7 @@ function recordedBalance({ registered, left, moved, consumed, lost, reversed }: 
   return {
     total: registered,
     inStock: left,
+    unaccounted: 0,
     split: moved,
     consumed,
     shipped: 0,
@@ -100,6 +102,12 @@ function recordedBalance({ registered, left, moved, consumed, lost, reversed }: 
     reversed: reversed ?? 0,
     converted: 0,
   };
+}
+
+function withUnaccounted(balance: LotBalance, quantity = 0): LotBalance {
+  // The index can be a block behind the state.
+  const unaccounted = Math.min(quantity, balance.inStock);
+  return { ...balance, inStock: balance.inStock - unaccounted, unaccounted };
 }
 
 /** Answers one request. */
@@ -189,13 +197,15 @@ export class Tracer {
     if (readable === undefined && incoming.length + outgoing.length === 0) return undefined;
 
     const batch = lot.batch && state.get(batches, lot.batch);
+    const condition = readable && (await findLotCondition(this.reader, id, readable));
+    const balance = this.balanceOf(lot, incoming, outgoing) ?? (readable && recordedBalance(lot));
     return {
       name: batch?.number ?? lot.class,
       version: lot.version,
       // The status of a sold lot would show whether the customer has used it.
-      status: readable?.status,
+      status: condition?.status,
       unit: lot.unit,
-      balance: this.balanceOf(lot, incoming, outgoing) ?? (readable && recordedBalance(lot)),
+      balance: balance && withUnaccounted(balance, condition?.unaccounted),
       ...this.outsidePartners(id, lot.owner),
       owner: readable && accountText(readable.owner),
       producers: this.producersOf(makersOfLot(state, id), lot.version),
@@ -236,6 +246,7 @@ export class Tracer {
     return {
       total,
       inStock: left - withdrawn,
+      unaccounted: 0,
       split: sumOf("split", "merged") + restored,
       consumed: sumOf("consumed") - sumOf("restored"),
       shipped: sumOf("sold", "shipped", "inTransit", "deliveredOutside"),

@@ -57,7 +57,7 @@ function* shortReceiptEntries(ctx: InboxContext, shipment: Shipment): Iterable<I
     yield entry(
       "shipment.short",
       undefined,
-      "The missing or damaged goods stay in quarantine until you release them or write them off.",
+      "Missing goods stay unaccounted for, and damaged goods stay in quarantine.",
     );
   } else if (suspect.length === 0 && isInNotice(ctx, shipment)) {
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");

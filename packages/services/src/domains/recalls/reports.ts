@@ -38,6 +38,7 @@ import { toMilliseconds } from "../../indexer/row-rule.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
 import type { UnitRange } from "../../indexer/unit-pages.ts";
 import { outsideDeliveryOf } from "../production/batch-totals.ts";
+import { findUnaccounted } from "../production/unaccounted.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
 import { releasableLots } from "./withdrawals.ts";
@@ -87,7 +88,14 @@ export async function findRecalledLots(
 ): Promise<Page<TracedLot>> {
   const { items, next } = await markedPage(reader, recall, "lot", range);
   const ids = items.map((it) => textIn(it, "subject"));
-  return { items: await describeLots(reader, ids), next };
+  const described = await describeLots(reader, ids);
+
+  const readable = described.filter((it) => it.left !== undefined).map((it) => it.id);
+  const missing = await findUnaccounted(reader, readable);
+  return {
+    items: described.map((it) => ({ ...it, unaccounted: missing.get(idToText("lot", it.id))?.unaccounted })),
+    next,
+  };
 }
 
 const SHIPPED = "SELECT source, target, company FROM flows WHERE source IN (?) AND kind = 'shipped'";

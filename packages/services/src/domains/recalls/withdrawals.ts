@@ -45,8 +45,11 @@ export const WITHDRAWAL_TABLES: readonly Table[] = [
 ];
 
 const IS_IN_STOCK = "s.id = c.subject AND s.owner = c.party";
-/** A quarantine that began after the withdrawal has another reason. */
-const IS_RELEASABLE = `s.status = 'QUARANTINED'
+/** The party despatched the lot, and got it back in quarantine, for example because the goods are missing. */
+const IS_HELD_SINCE_DESPATCH = `NOT EXISTS (SELECT 1 FROM quarantines q WHERE q.lot = c.subject)
+  AND EXISTS (SELECT 1 FROM flows f WHERE f.source = c.subject AND f.company = c.party AND f.kind = 'inTransit')`;
+/** A quarantine that began after the withdrawal has another reason too. */
+const IS_RELEASABLE = `s.status = 'QUARANTINED' AND NOT (${IS_HELD_SINCE_DESPATCH})
   AND NOT EXISTS (SELECT 1 FROM recall_marks m WHERE m.subject = c.subject)
   AND NOT EXISTS (SELECT 1 FROM quarantines q WHERE q.lot = c.subject AND q.height > c.height)`;
 

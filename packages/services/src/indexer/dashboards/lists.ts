@@ -27,6 +27,7 @@ import {
   unitOfVersion,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
+import { findUnaccounted } from "../../domains/production/unaccounted.ts";
 import { numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { findRecords, type Present } from "../records.ts";
@@ -149,7 +150,15 @@ function unitOf(state: StateView, id: Id<"vers">): string | undefined {
 
 /** One entry for each batch. It has no quantity if the list is incomplete, and no status if its lots differ. */
 async function lotsWith(list: ListReader, statuses: readonly string[]): Promise<readonly Entry[]> {
-  const found = await list.own("lot", lots, "owner", statuses);
+  const owned = await list.own("lot", lots, "owner", statuses);
+  const missing = await findUnaccounted(
+    list.source,
+    owned.map((it) => storedId("lot", it.record)),
+  );
+  const found = owned
+    .map((it) => ({ ...it, left: it.left - (missing.get(it.record)?.unaccounted ?? 0) }))
+    .filter((it) => it.left > 0);
+
   const ids = found.map((it) => it.record);
   const rows = await queryEach(list.source.sql, "SELECT id, batch_key FROM stock WHERE id IN (?)", ids);
   const keys = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "batch_key")]));

@@ -46,6 +46,7 @@ const STOCK_COLUMNS = tableColumns<StockRow>((row) => {
     quarantined: ifAny("In quarantine", (it) => it.quarantined),
     unusable: ifAny("Not usable", (it) => it.unusable),
     inTransit: ifAny("Despatched", (it) => it.inTransit),
+    unaccounted: ifAny("Unaccounted for", (it) => it.unaccounted),
   };
 });
 

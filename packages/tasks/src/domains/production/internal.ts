@@ -17,4 +17,4 @@ export { countedNumberOf, foundNumberOf } from "./stock-count.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
 export { TRACE_EDGES_DEFAULT, type Trace } from "./trace.ts";
-export { proveBatch, readBatches, reportedBatchesOf } from "./whole-batch.ts";
+export { type HeldLot, proveBatch, readBatches, reportedBatchesOf } from "./whole-batch.ts";

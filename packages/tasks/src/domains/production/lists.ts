@@ -4,6 +4,7 @@ import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchma
 import { entityList } from "../../declarations/entity-list.ts";
 import type { Badges } from "../../declarations/output.ts";
 import { WARNING_LABELS } from "../../records/warnings.ts";
+import type { HeldLot } from "./whole-batch.ts";
 
 export const JOB_STATUSES: Badges<Job["status"]> = {
   OPEN: ["Not started", "warning"],
@@ -64,11 +65,12 @@ export const machineList = entityList(machines, {
   }),
 });
 
-export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
+export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED" | "UNACCOUNTED"> = {
   OPEN: ["In stock", "success"],
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
+  UNACCOUNTED: ["Unaccounted for", "danger"],
   EXHAUSTED: ["None left", "neutral"],
   REVERSED: ["Reversed", "neutral"],
   WITHDRAWN: ["Cancelled", "neutral"],
@@ -80,8 +82,18 @@ export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status
 
 export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;
 
-/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. */
-export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved">[]) {
+/** What is left of a lot, without the goods that a receipt reported missing. */
+export function quantityAtHand({ left, unaccounted }: Pick<HeldLot, "left" | "unaccounted">): number {
+  return left - (unaccounted ?? 0);
+}
+
+/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. `left` excludes `unaccounted`. */
+export function totalsOf(all: readonly Pick<HeldLot, "status" | "left" | "reserved" | "unaccounted">[]) {
+  const unaccounted = all.reduce((total, it) => total + (it.unaccounted ?? 0), 0);
+  const stock = all
+    .map((it) => ({ ...it, left: quantityAtHand(it) }))
+    .filter((it) => it.left > 0 || it.unaccounted === undefined);
+
   const sum = (name: "left" | "reserved", ...statuses: readonly Lot["status"][]) =>
     stock.reduce(
       (total, it) => total + (statuses.length === 0 || statuses.includes(it.status) ? it[name] : 0),
@@ -89,12 +101,13 @@ export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved
     );
   const onSite = (["BLOCKED", "QUARANTINED", "OPEN"] as const).filter((it) => sum("left", it) > 0);
   const isMixed = onSite.length > 1 && onSite.includes("OPEN");
+  const withoutStock = unaccounted > 0 ? "UNACCOUNTED" : "EXHAUSTED";
   const status: keyof typeof BATCH_STATUSES = isMixed
     ? "MIXED"
-    : (onSite[0] ?? stock[0]?.status ?? "EXHAUSTED");
+    : (onSite[0] ?? stock[0]?.status ?? withoutStock);
   const held = sum("left", "QUARANTINED", "BLOCKED");
   const inTransit = sum("left", "IN_TRANSIT");
-  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
+  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit, unaccounted };
 }
 
 /** Why a lot may be unfit for use whatever its status, such as "Recalled". */

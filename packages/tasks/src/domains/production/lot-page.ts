@@ -14,8 +14,16 @@ import { describeWarning, readWarnings } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
-import { BATCH_STATUSES, LOT_STATUSES, lotCaution, shownLotStatus, totalsOf } from "./lists.ts";
+import {
+  BATCH_STATUSES,
+  LOT_STATUSES,
+  lotCaution,
+  quantityAtHand,
+  shownLotStatus,
+  totalsOf,
+} from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
+import { isAllMissing } from "./unaccounted.ts";
 import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
 /** Each takes a request. The batch's trace has all deliveries. */
@@ -91,6 +99,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
   ]);
 
   const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
+  const hasMissingGoods = whole?.stock.some((it) => it.record.unaccounted !== undefined);
   return {
     id,
     stock,
@@ -103,8 +112,8 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     totals: reported?.totals,
     /** Absent unless the node has listed all of the batch's lots. */
     inStock: whole?.isComplete ? totalsOf(whole.stock.map((it) => it.record)) : undefined,
-    /** Absent if this lot has all of the batch's stock. */
-    whole: hasOtherLots ? whole : undefined,
+    /** Absent if this lot has all of the batch's stock, and none is missing. */
+    whole: hasOtherLots || hasMissingGoods ? whole : undefined,
     caution: lotCaution(lot, warnings, client.now()),
   };
 }
@@ -188,6 +197,9 @@ export const showLot = read({
       sentBack: total("Returned to suppliers", "sentBack"),
       subcontracted: total("At subcontractors", "subcontracted"),
       lost: total("Written off", "lost"),
+      unaccounted: out.quantity("Unaccounted for", ({ stock, inStock }) =>
+        stock && inStock?.unaccounted ? [inStock.unaccounted, stock.unit] : undefined,
+      ),
       left: out
         .quantity("Left", ({ stock, inStock }) => stock && [(inStock ?? stock).left, stock.unit])
         .note(describeLeft),
@@ -238,8 +250,15 @@ export const showLot = read({
               (it) => it.id,
               (it) => shortId("lot", it.id),
             ),
-            quantity: row.quantity("Quantity", ({ record }) => [record.left, record.unit]),
-            status: row.status(LOT_STATUSES, (it) => it.record.status),
+            quantity: row.quantity("Quantity", ({ record }) => [quantityAtHand(record), record.unit]),
+            unaccounted: row
+              .quantity("Unaccounted for", ({ record }) =>
+                record.unaccounted ? [record.unaccounted, record.unit] : undefined,
+              )
+              .optional(),
+            status: row.status(LOT_STATUSES, ({ record }) =>
+              isAllMissing(record) ? "UNACCOUNTED" : record.status,
+            ),
             registeredAt: row.time("Since", (it) => it.record.registeredAt).wide(),
           }),
         )

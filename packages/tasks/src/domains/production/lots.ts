@@ -23,7 +23,9 @@ import {
 import {
   batches,
   type Lot,
+  type LotQuantity,
   lots,
+  type Op,
   type PublicLot,
   parseToken,
   programmes,
@@ -47,6 +49,7 @@ import { batchesOf } from "../../runtime/batches.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../../runtime/field.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
+import type { Run } from "../../runtime/run.ts";
 import type { SummaryLine } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { submitWithDocument, textDocument } from "../../shared/files/documents.ts";
@@ -64,11 +67,22 @@ import {
   lotOrBatchField,
   namedLot,
   requireFree,
+  type Share,
   separateShare,
   takeShare,
   withinOneStep,
 } from "./stock-changes.ts";
-import { readWholeBatch, reportedBatchesOf, singleLotField } from "./whole-batch.ts";
+import {
+  findMissingLots,
+  isAllMissing,
+  limitedTo,
+  readHeldLot,
+  recordFound,
+  requireNothingMissing,
+  separateGoodsAtHand,
+  withUnaccounted,
+} from "./unaccounted.ts";
+import { type HeldLot, readWholeBatch, reportedBatchesOf, singleLotField } from "./whole-batch.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -340,9 +354,34 @@ function isInStock(lot: Lot): boolean {
   return ["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status);
 }
 
+/** Takes a share of the missing goods in the lots, asks for confirmation, and builds the operations for each lot. */
+async function resolveMissing(
+  client: TaskClient,
+  title: string,
+  stock: readonly Found<"lot", HeldLot>[],
+  share: Share,
+  operationsOf: (lot: Found<"lot", HeldLot>, portion: LotQuantity) => readonly Op[],
+): Promise<readonly Op[]> {
+  const portions = await takeShare(client, limitedTo("unaccounted", stock), share);
+
+  const lines: SummaryLine[] = [];
+  const ops: Op[] = [];
+  for (const lot of stock) {
+    const portion = portions.find((it) => equalBytes(it.lot, lot.id));
+    if (portion === undefined) continue;
+    const { unit, unaccounted = 0 } = lot.record;
+    const value = `${formatMeasurement(portion.quantity, unit)} of ${formatMeasurement(unaccounted, unit)} unaccounted for`;
+    lines.push({ label: await lotLabel(client, lot.id, lot.record), value });
+    ops.push(...operationsOf(lot, portion));
+  }
+
+  await client.confirm({ title, lines });
+  return withinOneStep(ops);
+}
+
 export const writeOffLot = task({
   name: "production.lot.write-off",
-  operations: ["lot.lose"],
+  operations: ["lot.lose", "lot.split"],
   title: "Write off material",
   summary: "Write off material that was lost, spoiled or destroyed",
   details:
@@ -353,24 +392,42 @@ export const writeOffLot = task({
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
     serials: piecesField,
     reason: correctionReasonField.optional(),
+    isMissing: field
+      .flag("Missing goods", "Write off goods that a receipt reported missing, instead of stock")
+      .flag("missing")
+      .under("Details"),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const stock = await coveredLots(client, input.lot, isInStock);
-      const heldFirst = stock.toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)));
+      const stock = await withUnaccounted(client, await coveredLots(client, input.lot, isInStock));
+      if (input.isMissing || stock.every((it) => isAllMissing(it.record))) {
+        const isSingleLot = input.lot instanceof Uint8Array;
+        const missing = await findMissingLots(client, namedLot(input.lot), isSingleLot);
+        return await resolveMissing(client, "Write off missing goods", missing, input, (lot, portion) => [
+          ...separateGoodsAtHand(lot),
+          op("lot.lose", { ...portion, reason: input.reason }),
+        ]);
+      }
+
+      const heldFirst = limitedTo("atHand", stock).toSorted(
+        (a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)),
+      );
       const portions = await takeShare(client, heldFirst, input);
       await confirmRemoval(client, "Write off stock", portions);
       return withinOneStep(portions).map((it) => op("lot.lose", { ...it, reason: input.reason }));
     }),
   async report({ client, input }) {
-    const ids = (await coveredLots(client, input.lot, isInStock)).map((it) => it.id);
+    const stock = await withUnaccounted(client, await coveredLots(client, input.lot, isInStock));
+    // The sum of such lots would count missing goods as stock.
+    if (stock.some((it) => it.record.unaccounted !== undefined)) return "Wrote off the goods.";
+    const ids = stock.map((it) => it.id);
     return `Wrote off the goods. That leaves ${await describeLot(client, ...ids)}.`;
   },
   fixes,
 });
 
 /** Pass its value to `heldLots`, with the same condition. */
-function wholeBatchField(applies: (lot: Lot) => boolean) {
+function wholeBatchField(applies: (lot: HeldLot) => boolean) {
   return lotOrBatchField(applies, { batchesOf: reportedBatchesOf, isWholeBatch: true }).positional();
 }
 
@@ -378,10 +435,10 @@ function wholeBatchField(applies: (lot: Lot) => boolean) {
 async function heldLots(
   client: TaskClient,
   input: { readonly lot: LotOrBatch; readonly isSingleLot: boolean },
-  applies: (lot: Lot) => boolean,
-): Promise<readonly Found<"lot", Lot>[]> {
+  applies: (lot: HeldLot) => boolean,
+): Promise<readonly Found<"lot", HeldLot>[]> {
   const id = namedLot(input.lot);
-  const record = await client.require(lots, id);
+  const record = await readHeldLot(client, id, await client.require(lots, id));
   if (input.isSingleLot) return [{ id, record }];
   const batch = await readWholeBatch(client, record.owner, id);
   if (!batch?.isComplete) client.warn("The node did not list all lots of the batch. Check the others.");
@@ -390,9 +447,24 @@ async function heldLots(
   return isListed || (others.length > 0 && !applies(record)) ? others : [{ id, record }, ...others];
 }
 
+/** Returns the lots that hold the found goods, and any others that were at hand beside them. */
+async function quarantineFound(
+  client: TaskClient,
+  run: Run,
+  lot: Id<"lot">,
+  input: Share & { readonly isSingleLot: boolean },
+) {
+  const receipt = await run.submitOnly(async () => {
+    const missing = await findMissingLots(client, lot, input.isSingleLot);
+    return await resolveMissing(client, "Put found goods in quarantine", missing, input, recordFound);
+  });
+  const blocked = receipt.eventsOf("lot.quarantineEnded").map((it) => it.lot);
+  return [...receipt.eventsOf("lot.split").map((it) => it.part), ...blocked];
+}
+
 export const quarantineLot = task({
   name: "production.lot.quarantine",
-  operations: ["lot.quarantine", "lot.split"],
+  operations: ["lot.quarantine", "lot.split", "lot.release"],
   title: "Put in quarantine",
   summary: "Stop a batch from being used or shipped until you release it",
   details: "It covers all your open lots of the batch, even if you give the id of one.",
@@ -402,8 +474,17 @@ export const quarantineLot = task({
     quantity: measurementField("Quantity", "Taken from the oldest lots. Leave it out for all").optional(),
     reason: correctionReasonField.optional(),
     isSingleLot: singleLotField,
+    isFound: field
+      .flag(
+        "Found goods",
+        "Cover goods that a receipt reported missing and that have turned up, instead of open lots",
+      )
+      .flag("found")
+      .under("Details"),
   },
   async execute(client, input, run): Promise<{ readonly lots: readonly Id<"lot">[] }> {
+    if (input.isFound) return { lots: await quarantineFound(client, run, namedLot(input.lot), input) };
+
     const { quantity, reason } = input;
     const findStock = async () => {
       const stock = await heldLots(client, input, isOpenLot);
@@ -452,18 +533,24 @@ async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lo
   return ids;
 }
 
+function isReleasable(lot: HeldLot): boolean {
+  return isQuarantined(lot) && lot.unaccounted === undefined;
+}
+
 export const releaseLot = task({
   name: "production.lot.release",
   operations: ["lot.release"],
   title: "Release",
   summary: "Release a batch from quarantine",
   details:
-    "It covers all your quarantined lots of the batch. If only some have an unresolved warning, they stay in quarantine.",
+    "It covers all your quarantined lots of the batch. If only some have an unresolved warning, they stay in quarantine. Goods that a receipt reported missing are never released.",
   examples: ["LOT-2031 --as mia"],
-  input: { lot: wholeBatchField(isQuarantined), isSingleLot: singleLotField },
+  input: { lot: wholeBatchField(isReleasable), isSingleLot: singleLotField },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
-      const ids = await confirmRelease(client, await heldLots(client, input, isQuarantined));
+      const held = await heldLots(client, input, isReleasable);
+      for (const lot of held) requireNothingMissing(lot);
+      const ids = await confirmRelease(client, held);
       return withinOneStep(ids).map((lot) => op("lot.release", { lot }));
     });
     return { lots: receipt.eventsOf("lot.quarantineEnded").map((it) => it.lot) };

@@ -82,7 +82,7 @@ export const showStock = read({
         material,
         unit,
         lots: stock.map((it) => it.id),
-        ...totalsOf(stock.map((it) => it.record)),
+        ...totalsOf(stock.map((it) => ({ ...it.record, unaccounted: it.unaccounted }))),
         warnings: warningsOf(warnings, idsOf(stock)),
       };
     });
@@ -99,7 +99,7 @@ export const showStock = read({
       "Stock",
       (it) => it.items,
       (row) => {
-        const ifAny = (label: string, name: "reserved" | "held" | "inTransit") =>
+        const ifAny = (label: string, name: "reserved" | "held" | "inTransit" | "unaccounted") =>
           row.quantity(label, (it) => (it[name] === 0 ? undefined : [it[name], it.unit]));
         return {
           item: row.text("Item", (it) => it.item),
@@ -116,6 +116,7 @@ export const showStock = read({
           status: row.status(BATCH_STATUSES, (it) => it.status),
           onHold: ifAny("On hold", "held").optional(),
           inTransit: ifAny("In transit", "inTransit").optional(),
+          unaccounted: ifAny("Unaccounted for", "unaccounted").optional(),
           lot: row.reference(
             "First lot",
             "lot",

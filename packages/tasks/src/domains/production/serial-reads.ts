@@ -28,6 +28,7 @@ const STATUSES: Badges<SerialItem["status"]> = {
   DELIVERED: ["Delivered", "neutral"],
   USED: ["Used in production", "neutral"],
   WRITTEN_OFF: ["Written off", "neutral"],
+  UNACCOUNTED: ["Unaccounted for", "danger"],
   UNKNOWN: ["No longer in stock", "neutral"],
 };
 

@@ -43,20 +43,26 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import type { Run } from "../../runtime/run.ts";
 import type { SummaryLine } from "../../runtime/summary.ts";
 import { findPieces } from "./pieces.ts";
+import { isAllMissing, readHeldLot, withUnaccounted } from "./unaccounted.ts";
+import type { HeldLot } from "./whole-batch.ts";
 
-type LotTest = (lot: Lot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
+type LotTest = (lot: HeldLot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
 
 type LotCondition = NonNullable<RecordOptions<"lot", Lot>["where"]>;
 
 type StockOptions = Preference<"lot", Lot> & Pick<RecordOptions<"lot", Lot>, "isWholeBatch">;
 
-/** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
+/** A batch number is not ambiguous here, because the task looks up the batch's other lots. Missing goods fit no task. */
 export function batchStockField(applies: LotTest, { isWholeBatch, ...preference }: StockOptions = {}) {
   return field.record(lots, {
     isWholeBatch,
     takesBatchNumber: true,
     hint: "The batch number, the material or the lot's id",
-    where: (it, { isMe, client }, id) => isMe(it.owner) && applies(it, id, client),
+    async where(record, { isMe, client }, id) {
+      if (!isMe(record.owner)) return false;
+      const lot = await readHeldLot(client, id, record);
+      return !isAllMissing(lot) && (await applies(lot, id, client));
+    },
     find: (text, { client }, where) => resolve(client, lots, text, { where, ...preference }),
   });
 }
@@ -130,7 +136,7 @@ export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boole
 
 /**
  * An id covers only that lot. A name covers the caller's lots of the batch to which the action applies, oldest
- * first. If there are none, the result is the named lot, so that the ledger's refusal can say why.
+ * first, unless all their goods are missing. If there are none, the result is the named lot, so that the ledger's refusal can say why.
  */
 export async function coveredLots(
   client: TaskClient,
@@ -142,7 +148,8 @@ export async function coveredLots(
   const isBatch = "id" in named && named.isByName && record.batch !== undefined;
   const isCandidate = (it: Lot) => it.version?.join() === record.version?.join() && applies(it);
   const found = isBatch ? await ofSameBatch(client, record, await findOwnLots(client, isCandidate)) : [];
-  return found.length > 0 ? found : [{ id, record }];
+  const atHand = (await withUnaccounted(client, found)).filter((it) => !isAllMissing(it.record));
+  return atHand.length > 0 ? atHand : [{ id, record }];
 }
 
 /** Like `coveredLots`, among the inputs of a job. */

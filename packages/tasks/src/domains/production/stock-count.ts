@@ -33,6 +33,7 @@ import type { Run } from "../../runtime/run.ts";
 import type { SummaryLine } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { agreeTerms } from "./batches.ts";
+import { quantityAtHand } from "./lists.ts";
 import { serialsField, serialsOfBatch } from "./pieces.ts";
 import { expandSerials } from "./serials.ts";
 import {
@@ -49,6 +50,7 @@ import {
   totalOf,
   withinOneStep,
 } from "./stock-changes.ts";
+import { withUnaccounted } from "./unaccounted.ts";
 
 type OwnLot = Found<"lot", Lot>;
 
@@ -277,22 +279,25 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
   const named = { id: input.lot, record: await client.require(lots, input.lot) };
   const { unit } = named.record;
   const findOthers = input.isSingleLot ? surplusLotsOf : otherLotsOnShelf;
-  const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
+  const others = input.excludesSurplus ? [] : await findOthers(client, named);
+  const shelf = await withUnaccounted(client, [...others, named]);
   const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
-  const recorded = shelf.reduce((sum, it) => sum + it.record.left, 0);
+  const recorded = shelf.reduce((sum, it) => sum + quantityAtHand(it.record), 0);
 
   let difference = counted - recorded;
   const ops: Op[] = [];
   const restored: OwnLot[] = [];
   for (const lot of shelf) {
     const { left, reserved } = lot.record;
-    const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, lot)));
+    const isNamed = equalBytes(lot.id, named.id);
+    const atHand = quantityAtHand(lot.record);
+    const change = Math.max(reserved - atHand, Math.min(difference, await restorableOf(client, lot)));
     difference -= change;
-    const found = lot === named ? Math.max(0, difference) : 0;
+    const found = isNamed ? Math.max(0, difference) : 0;
 
     // An approver sees only the operations, so they include the unchanged lots if one step can hold them all.
-    const isUnchanged = change === 0 && lot !== named;
-    if (isUnchanged && (left === 0 || shelf.length > STEP_OPS_MAX)) continue;
+    const isUnchanged = change === 0 && !isNamed;
+    if (isUnchanged && (atHand === 0 || shelf.length > STEP_OPS_MAX)) continue;
 
     const stock = found > 0 ? await foundStockOf(client, lot.record) : undefined;
     const terms = stock && (await agreeFoundTerms(client, run, stock.version, found));

@@ -1,7 +1,7 @@
 /** Finds all lots of a batch. The batch's page, a trace, a quarantine and a recall all start here. */
 import { BATCH_QUERY_LOTS_MAX, listStockBatches, type StockBatch } from "@touchmark/api";
 import { ignoreDenial, withinRateLimit } from "@touchmark/client";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batches,
   distinctIds,
@@ -27,7 +27,10 @@ export const singleLotField = field
   .flag("single-lot")
   .under("Details");
 
-type OwnLot = Found<"lot", Lot>;
+/** A proven lot, with the node's report of the goods in it that a receipt found missing. */
+export type HeldLot = Lot & Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom">;
+
+type OwnLot = Found<"lot", HeldLot>;
 
 export interface WholeBatch {
   /** The lots in which the company made, received or got back the goods, oldest first. All others come from these. */
@@ -66,6 +69,16 @@ function originText({ class: material, unit, producedAt }: PublicLot): string {
   return JSON.stringify([material, unit, `${producedAt}`]);
 }
 
+/** Adds what the node reports as missing, which cannot exceed the proven quantity. */
+export function withReport({ id, record }: OwnLot, batch: StockBatch | undefined): OwnLot {
+  const { unaccounted, missingFrom } = batch?.stock.find((it) => equalBytes(it.id, id)) ?? {};
+  if (unaccounted === undefined || record.status !== "QUARANTINED") return { id, record };
+  return {
+    id,
+    record: { ...record, unaccounted: Quantity.of(Math.min(unaccounted, record.left)), missingFrom },
+  };
+}
+
 /** A node can leave out lots, but must not add other goods. `named` is only the public record of a sold lot. */
 export async function proveBatch(
   client: TaskClient,
@@ -96,7 +109,7 @@ export async function proveBatch(
     throw client.light.unproven("the lots that the node named are not of one batch");
   }
 
-  return { entries, stock, isComplete: reported.isComplete };
+  return { entries, stock: stock.map((it) => withReport(it, reported)), isComplete: reported.isComplete };
 }
 
 /** The owner's lots of the batch to which a lot belongs. Undefined if it has had none, or if the node cannot say. */

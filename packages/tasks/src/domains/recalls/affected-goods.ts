@@ -73,6 +73,8 @@ export interface Impact {
   readonly deliveries: readonly Delivery[];
   /** The affected lots and units that the company still has. */
   readonly stock: readonly ChainNode[];
+  /** The affected lots with goods that a receipt reported missing. */
+  readonly unaccounted: readonly ChainNode[];
   /** The first record on each path that the company may recall. The ledger spreads a recall from there. */
   readonly sources: readonly ChainNode[];
   /** The sources, with each job replaced by its output, because a job has no warnings of its own. */
@@ -96,10 +98,11 @@ export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
   const covered = new Set(downstreamOf(chain, sources));
   const deliveries = chain.deliveries.filter((it) => all.has(it.goods));
   const stock = affected.filter((it) => it.record?.owner === me && isInStock(it));
+  const unaccounted = affected.filter((it) => it.record?.owner === me && it.record.balance?.unaccounted);
   const isGoods = (it: ChainNode) => it.kind !== "job";
   const products = downstreamOf(chain, sources, isGoods).filter(isGoods);
   const resold = deliveries.filter((it) => !covered.has(it.goods));
-  return { affected, deliveries, stock, sources, products, resold };
+  return { affected, deliveries, stock, unaccounted, sources, products, resold };
 }
 
 const TRACE_FIELDS = {

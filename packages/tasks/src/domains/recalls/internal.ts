@@ -6,3 +6,4 @@ export * from "./recall-remedies.ts";
 export * from "./recalls.ts";
 export * from "./recovery.ts";
 export * from "./refund-requests.ts";
+export { readWhereabouts } from "./whereabouts.ts";

@@ -20,8 +20,10 @@ import { collectPages } from "../../records/pages.ts";
 import { STILL_SPREADING } from "../../records/recall-spread.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { suggest } from "../../runtime/task-runner.ts";
+import { quantityAtHand } from "../production/lists.ts";
 import { describeRecalled, readRecallProgress } from "./recalls.ts";
 import { RECOVERY_COLUMNS, readRecovery } from "./recovery.ts";
+import { describeWhereabouts, readWhereabouts, WHEREABOUTS_COLUMNS } from "./whereabouts.ts";
 
 const EXAMPLES = ['"May crack in frost" --as sue'] as const;
 const RECALL = subjectField(recalls, "The recall's reason or id");
@@ -57,10 +59,15 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
   item: out.text("Item", (it) => it.item),
   batchNumber: out.text("Batch", (it) => it.batch),
   left: out
-    .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
+    .quantity("Left", ({ left, unaccounted, unit }) =>
+      left === undefined ? undefined : [quantityAtHand({ left, unaccounted }), unit],
+    )
     .otherwise("Private"),
   supplier: out.participant("Supplier", (it) => it.supplier).optional(),
   customer: out.participant("Customer", (it) => it.customer).optional(),
+  unaccounted: out
+    .quantity("Unaccounted for", ({ unaccounted, unit }) => (unaccounted ? [unaccounted, unit] : undefined))
+    .optional(),
 }));
 
 export const showRecalledLots = read({
@@ -148,7 +155,7 @@ export async function readRecall(client: TaskClient, id: Id<"rcll">) {
 
 export const showRecall = read({
   name: "service.recall.show",
-  summary: "Show a recall, your affected lots and what your customers have returned",
+  summary: "Show a recall, where your affected goods are, and what your customers have returned",
   examples: EXAMPLES,
   input: { recall: RECALL },
   async load(client, { recall }) {
@@ -164,7 +171,9 @@ export const showRecall = read({
     const isSignedIn = (await readerOf(client)) !== undefined;
     const customers =
       progress && isSignedIn ? await readRecovery(client, recall).catch(ignoreDenial) : undefined;
-    return { ...proven, progress, lots, customers };
+    const isOpen = proven.record.status === "OPEN";
+    const goods = customers && isOpen ? await readWhereabouts(client, recall) : undefined;
+    return { ...proven, progress, lots, customers, goods };
   },
   isProven: true,
   proofNote:
@@ -199,6 +208,13 @@ export const showRecall = read({
         () => RECOVERY_COLUMNS,
       )
       .note(() => "Goods count as recovered once you have received them back."),
+    goods: out
+      .table(
+        "Where the goods are",
+        (it) => it.goods?.rows,
+        () => WHEREABOUTS_COLUMNS,
+      )
+      .note((it) => it.goods && describeWhereabouts(it.goods)),
     lots: out
       .table(
         "Affected lots",

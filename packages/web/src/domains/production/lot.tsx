@@ -1,5 +1,5 @@
 import { listBatchHistory } from "@touchmark/api";
-import { type Id, idToText, toId } from "@touchmark/core";
+import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
 import { useState } from "preact/hooks";
@@ -18,6 +18,7 @@ import { History, type MergedHistory } from "../../views/history.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import { QualityBadge } from "../units/labels.tsx";
 import { BatchStatus, LotStatus } from "./lot-status.tsx";
+import { UnaccountedGoods } from "./unaccounted-goods.tsx";
 
 const BATCH_TASKS = [
   [tasks.quarantineLot, "OPEN"],
@@ -68,7 +69,10 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
 
   // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
   const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
-    const other = stock?.status === status ? undefined : others.find((it) => it.record.status === status);
+    const fitting = others.filter(
+      ({ record }) => record.status === status && record.unaccounted === undefined,
+    );
+    const other = fitting.some((it) => equalBytes(it.id, id)) ? undefined : fitting[0];
     return other && isMine ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />] : [];
   });
 
@@ -77,7 +81,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     if (stock) return <LotStatus id={id} record={stock} />;
     return batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />;
   };
-  const hasStockLeft = stock !== undefined && (page.inStock ?? stock).left > 0;
+  const hasStockLeft = stock !== undefined && ((page.inStock ?? stock).left > 0 || others.length > 0);
 
   return {
     ...(batch?.number && hasStockLeft && { name: `Batch ${batch.number}` }),
@@ -109,6 +113,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     ],
     main: (
       <>
+        <UnaccountedGoods stock={others} isMine={isMine} />
         {outputView(tasks.showLot, page, "madeFrom")}
         <BoughtFrom page={page} />
         {outputView(tasks.showLot, page, "lotsInStock")}

@@ -7,6 +7,7 @@ import {
   createBatch,
   createLot,
   decideLot,
+  type HeldLot,
   importLot,
   lotList,
   mergeLots,
@@ -59,7 +60,10 @@ function byBatch(leadOf: typeof leadingLot): NonNullable<List<"lot", Lot>["group
       if (batch === undefined) kept.push(row);
       else if (leadOf(batch, statuses)?.join() === row.id.join()) {
         const hasOthers = batch.stock.some((it) => !equalBytes(it.id, row.id));
-        const whole = hasOthers && (await proveBatch(client, owner, row.record, { ...batch, entries: [] }));
+        const hasMissingGoods = batch.stock.some((it) => it.unaccounted !== undefined);
+        const whole =
+          (hasOthers || hasMissingGoods) &&
+          (await proveBatch(client, owner, row.record, { ...batch, entries: [] }));
         kept.push(whole ? { ...row, members: whole.stock } : row);
       }
     }
@@ -77,13 +81,14 @@ function totalsOfRow(row: Row) {
 }
 
 function Status({ row }: { readonly row: Row }) {
-  const { left, reserved, held, inTransit } = totalsOfRow(row);
+  const { left, reserved, held, inTransit, unaccounted } = totalsOfRow(row);
   const text = (quantity: number, state: string) =>
     quantity > 0 && `${quantityText(quantity, row.record.unit)} ${state}`;
   const shares = [
     text(reserved, "reserved"),
     held < left && text(held, "on hold"),
     inTransit < left && text(inTransit, "in transit"),
+    text(unaccounted, "unaccounted for"),
   ];
   const badge = row.members ? <BatchStatus stock={row.members} /> : <LotStatus {...row} />;
   return <TwoLines first={badge} second={!isPartial(row) && shares.filter(Boolean).join(", ")} />;
@@ -96,7 +101,8 @@ function canMerge(selected: readonly Lot[]): boolean {
 
 /** The actions are for the goods that wait for them. */
 const ACTIONS = actionsColumn((row: Row) => {
-  const { id, record } = membersOf(row).find((it) => it.record.status === "QUARANTINED") ?? row;
+  const isWaiting = (lot: HeldLot) => lot.status === "QUARANTINED" && lot.unaccounted === undefined;
+  const { id, record } = membersOf(row).find((it) => isWaiting(it.record)) ?? row;
   return <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} primary={[decideLot]} />;
 });
 

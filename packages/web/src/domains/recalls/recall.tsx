@@ -1,9 +1,9 @@
 import { type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
-import { lots as lotRecords, type Recall } from "@touchmark/state";
-import type { Found, TaskClient } from "@touchmark/tasks";
-import { reportedBatchesOf } from "@touchmark/tasks/internal/production";
+import { lots as lotRecords } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
+import { quantityAtHand, reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useState } from "preact/hooks";
 import { useMe } from "../../account/account.ts";
@@ -29,7 +29,7 @@ import { OverallProgress } from "./recall-progress.tsx";
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const recall = await recallTasks.readRecall(client, id);
   const { record } = recall;
-  const page = { ...recall, progress: undefined, lots: undefined, customers: undefined };
+  const page = { ...recall, progress: undefined, lots: undefined, customers: undefined, goods: undefined };
   return {
     ...recordView(recallTasks.showRecall, page),
     ...(record.cause !== "recall" && { description: "Notice" }),
@@ -37,13 +37,17 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
     bottom: me && record.status === "OPEN" && (
       <>
         <Customers page={page} />
-        <Reach id={id} record={record} />
+        <Reach page={page} />
       </>
     ),
   };
 };
 
-function Customers({ page }: { readonly page: Awaited<ReturnType<typeof recallTasks.showRecall>> }) {
+interface PageProps {
+  readonly page: Awaited<ReturnType<typeof recallTasks.showRecall>>;
+}
+
+function Customers({ page }: PageProps) {
   const [unlocks, setUnlocks] = useState(0);
   const { id } = page;
   const { isSpreading } = page.record;
@@ -103,13 +107,21 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
   const rows = Array.from(groups.values(), (all) => {
     const first = must(all.find((it) => it.supplier) ?? all[0], "a lot");
     const left = Quantity.of(all.reduce((sum, it) => sum + (it.left ?? 0), 0));
-    const stock = all.flatMap((it) => records?.[inStock.indexOf(it)] ?? []);
-    return { ...first, stock, left: first.left === undefined ? undefined : left };
+    const unaccounted = Quantity.of(all.reduce((sum, it) => sum + (it.unaccounted ?? 0), 0));
+    const stock = all.flatMap((lot) => {
+      const record = records?.[inStock.indexOf(lot)];
+      const atHand = record ? quantityAtHand({ left: record.left, unaccounted: lot.unaccounted }) : 0;
+      return record && atHand > 0 ? [{ ...record, left: Quantity.of(atHand) }] : [];
+    });
+    return { ...first, stock, unaccounted, left: first.left === undefined ? undefined : left };
   });
   return { items: rows, next };
 }
 
 type Batches = Awaited<ReturnType<typeof readBatches>>;
+
+/** A sum of only some of the lots would mislead. */
+const SUMMED_COLUMNS = ["Left", "Unaccounted for"];
 
 function AffectedBatches({
   items,
@@ -130,7 +142,7 @@ function AffectedBatches({
     recallTasks.RECALLED_LOT_COLUMNS,
     items,
     (it) => `/trace/${idToText("lot", it.id)}`,
-  ).filter((it) => next === undefined || it.header !== "Left");
+  ).filter((it) => next === undefined || !SUMMED_COLUMNS.includes(it.header));
   return (
     <Card
       title="Affected lots"
@@ -162,11 +174,14 @@ function readReach(client: TaskClient, id: Id<"rcll">) {
     recallTasks.readRecallProgress(client, id),
     readBatches(client, id),
     recallTasks.showRecalledUnits(client, query),
+    recallTasks.readWhereabouts(client, id).catch(ignoreDenial),
   ]);
 }
 
 /** These queries are costly for a large recall, so they run again with each block only while it spreads. */
-function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
+function Reach({ page }: PageProps) {
+  const { id } = page;
+  const { isSpreading, cause } = page.record;
   const me = useMe();
   const recall = idToText("rcll", id);
   const load = useRead((client) => readReach(client, id), [recall], isSpreading);
@@ -178,8 +193,9 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
   };
   return (
     <Loaded load={load}>
-      {([progress, lots, units]) => (
+      {([progress, lots, units, goods]) => (
         <>
+          {outputView(recallTasks.showRecall, { ...page, goods }, "goods")}
           {progress.overall !== undefined && (
             <Card
               title="Overall progress"

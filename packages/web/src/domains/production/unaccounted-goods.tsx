@@ -1,0 +1,65 @@
+import { formatMeasurement, quantityText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import type { Found } from "@touchmark/tasks";
+import {
+  type HeldLot,
+  quantityAtHand,
+  quarantineLot,
+  splitLot,
+  writeOffLot,
+} from "@touchmark/tasks/internal/production";
+import { recordPath } from "../../records/record-link.tsx";
+import { TaskButton } from "../../tasks/task-controls.tsx";
+import { Card } from "../../ui/card.tsx";
+
+function Actions({ id, record }: Found<"lot", HeldLot>) {
+  const lot = idToText("lot", id);
+  const atHand = quantityAtHand(record);
+  return (
+    <div class="row">
+      <TaskButton task={quarantineLot} fixed={{ lot, isFound: "true", isSingleLot: "true", reason: "" }}>
+        Record as found
+      </TaskButton>
+      <TaskButton task={writeOffLot} fixed={{ lot, isMissing: "true" }}>
+        Write off as lost
+      </TaskButton>
+      {atHand > 0 && (
+        <TaskButton task={splitLot} fixed={{ lot, quantities: formatMeasurement(atHand, record.unit) }}>
+          Separate the {quantityText(atHand, record.unit)} at hand
+        </TaskButton>
+      )}
+    </div>
+  );
+}
+
+interface UnaccountedProps {
+  readonly stock: readonly Found<"lot", HeldLot>[];
+  readonly isMine: boolean;
+}
+
+/** The goods of a batch that receipts reported missing, and the ways to account for them. */
+export function UnaccountedGoods({ stock, isMine }: UnaccountedProps) {
+  const entries = stock.flatMap(({ id, record }) => {
+    const { unaccounted, missingFrom, unit } = record;
+    if (unaccounted === undefined || missingFrom === undefined) return [];
+    return [
+      <div key={idToText("lot", id)} class="stack-tight">
+        <p>
+          {quantityText(unaccounted, unit)} did not arrive.{" "}
+          <a href={recordPath(idToText("ship", missingFrom))}>See the shipment</a>
+        </p>
+        {isMine && <Actions id={id} record={record} />}
+      </div>,
+    ];
+  });
+  if (entries.length === 0) return null;
+
+  return (
+    <Card
+      title="Unaccounted for"
+      description="These goods are not stock. If you find them, they enter your quarantine. If the receiver finds them, correct the shipment's receipt."
+    >
+      {entries}
+    </Card>
+  );
+}
