@@ -21,7 +21,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Present } from "../../indexer/records.ts";
-import { findUnaccounted } from "../production/unaccounted.ts";
+import { findUnaccounted } from "../../indexer/unaccounted.ts";
 import { findWarnings } from "../recalls/warnings.ts";
 import { awaitsDelivery } from "./rows.ts";
 

@@ -6,7 +6,7 @@ import { batchDetails, batches, type Lot, lots, type StateView } from "@touchmar
 import { textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
-import { findUnaccounted } from "./unaccounted.ts";
+import { findUnaccounted } from "../../indexer/unaccounted.ts";
 
 /** The ancestors of raw material that are read within the company, and again for each lot that it received. */
 const ANCESTORS_MAX = 128;

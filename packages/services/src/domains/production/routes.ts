@@ -24,7 +24,7 @@ import { findReceipts } from "./receipts.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
-import { findUnaccounted } from "./unaccounted.ts";
+import { findUnaccounted } from "../../indexer/unaccounted.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,

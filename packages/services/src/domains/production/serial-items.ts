@@ -21,7 +21,7 @@ import {
 import { numberIn, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
-import { findLotCondition } from "./unaccounted.ts";
+import { findLotCondition } from "../../indexer/unaccounted.ts";
 
 type Place = Pick<SerialItem, "status"> & Partial<SerialItem>;
 

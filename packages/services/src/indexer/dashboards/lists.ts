@@ -27,7 +27,7 @@ import {
   unitOfVersion,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import { findUnaccounted } from "../../domains/production/unaccounted.ts";
+import { findUnaccounted } from "../unaccounted.ts";
 import { numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { findRecords, type Present } from "../records.ts";

@@ -4,9 +4,9 @@
  */
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import { type Lot, lots, receiptAdjustments, type StateView, shipments } from "@touchmark/state";
-import { queryEach, textIn } from "../../indexer/database.ts";
-import { storedId } from "../../indexer/ids.ts";
-import type { Reader } from "../../indexer/trading-partners.ts";
+import { queryEach, textIn } from "./database.ts";
+import { storedId } from "./ids.ts";
+import type { Reader } from "./trading-partners.ts";
 
 interface Unaccounted {
   readonly unaccounted: Quantity;
