@@ -294,8 +294,8 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   expect.soft(await textOf("Affected lots")).not.toMatch(/Supplier/i);
   expect.soft(await textOf("Affected lots")).toMatch(/39 pcs 6 pcs/);
   const whereabouts = await textOf("Where the goods are");
-  expect.soft(whereabouts).toMatch(/Total In quarantine At customers Written off Unaccounted for/i);
-  expect.soft(whereabouts).toMatch(/50 pcs 39 pcs 3 pcs 2 pcs 6 pcs/);
+  expect.soft(whereabouts).toMatch(/Total Unaccounted for In quarantine At customers Written off/i);
+  expect.soft(whereabouts).toMatch(/50 pcs 6 pcs 39 pcs 3 pcs 2 pcs/);
   await checkLayout(page, "recall with lost, returned and scrapped goods");
   const recall = new URL(page.url()).pathname;
   await goTo(page, recall, "mia");

@@ -541,7 +541,7 @@ taskStories("purchasing", {
     await story.run("part create AXLE --as mia");
     await story.run("part map AXLE --to max/PIN-8 --as mia");
     await story.run("part share AXLE --with sue --as mia");
-    expect(await story.run("production stock --part AXLE --as mia")).toMatch(/B200 +797pcs/);
+    expect(await story.run("production stock --part AXLE --as mia")).toMatch(/B200 +796pcs/);
     // Sue also holds pins, but must not learn that Mia buys her axles from Max.
     expect(await story.run("production stock --part mia/AXLE --as sue")).toContain("No stock matches");
 

@@ -17,6 +17,7 @@ import { type Route, route } from "../../api/router.ts";
 import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readMergedHistory } from "../../indexer/history.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { findUnaccounted } from "../../indexer/unaccounted.ts";
 import { findHistorySources } from "./batch-history.ts";
 import { findBatches } from "./batch-lots.ts";
 import { findBatchTotals } from "./batch-totals.ts";
@@ -24,7 +25,6 @@ import { findReceipts } from "./receipts.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
-import { findUnaccounted } from "../../indexer/unaccounted.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,

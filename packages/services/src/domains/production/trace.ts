@@ -45,8 +45,8 @@ import {
 import { type Condition, numberIn, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { type Reader, type Scope, scopeOf } from "../../indexer/trading-partners.ts";
-import { findRoundTrips } from "./round-trips.ts";
 import { findLotCondition } from "../../indexer/unaccounted.ts";
+import { findRoundTrips } from "./round-trips.ts";
 
 /** The rows of `flows` that one request may read. A batch can become 65,536 units. */
 const FLOW_ROWS_MAX = 200_000;

@@ -36,9 +36,9 @@ import {
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { toMilliseconds } from "../../indexer/row-rule.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
+import { findUnaccounted } from "../../indexer/unaccounted.ts";
 import type { UnitRange } from "../../indexer/unit-pages.ts";
 import { outsideDeliveryOf } from "../production/batch-totals.ts";
-import { findUnaccounted } from "../../indexer/unaccounted.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
 import { releasableLots } from "./withdrawals.ts";

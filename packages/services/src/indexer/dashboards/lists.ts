@@ -27,11 +27,11 @@ import {
   unitOfVersion,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import { findUnaccounted } from "../unaccounted.ts";
 import { numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { findRecords, type Present } from "../records.ts";
 import { toMilliseconds } from "../row-rule.ts";
+import { findUnaccounted } from "../unaccounted.ts";
 import { timeIn } from "./totals.ts";
 
 /** The records of one kind that a list examines. */

@@ -102,6 +102,7 @@ export const WHEREABOUTS_COLUMNS = tableColumns<Whereabouts["rows"][number]>((ou
       Object.values(places).reduce((sum, it) => sum + it, 0),
       unit,
     ]),
+    unaccounted: place("Unaccounted for", "unaccounted"),
     notInQuarantine: place("Not in quarantine", "open"),
     inQuarantine: place("In quarantine", "held"),
     inTransit: place("In transit", "inTransit"),
@@ -111,6 +112,5 @@ export const WHEREABOUTS_COLUMNS = tableColumns<Whereabouts["rows"][number]>((ou
     converted: place("Turned into units", "converted"),
     sentBack: place("Returned to suppliers", "sentBack"),
     lost: place("Written off", "lost"),
-    unaccounted: place("Unaccounted for", "unaccounted"),
   };
 });

@@ -10,8 +10,9 @@ const StatusBadge = statusBadge(BATCH_STATUSES);
 
 /** Recalled goods must not look usable, so a warning on any lot replaces "In stock". */
 export function BatchStatus({ stock }: { readonly stock: readonly Found<"lot", Lot>[] }) {
-  const { status } = totalsOf(stock.map((it) => it.record));
+  const { status, unaccounted } = totalsOf(stock.map((it) => it.record));
   const isUsable = status === "OPEN";
+  const isPartlyMissing = unaccounted > 0 && status !== "UNACCOUNTED";
   const isExpired =
     isUsable &&
     stock.some(({ record }) => record.bestBefore !== undefined && dateOf(record.bestBefore) <= new Date());
@@ -20,6 +21,12 @@ export function BatchStatus({ stock }: { readonly stock: readonly Found<"lot", L
     <>
       {!isUsable && badge}
       <WarningBadges of={stock.map((it) => idToText("lot", it.id))}>{isUsable && badge}</WarningBadges>
+      {isPartlyMissing && (
+        <>
+          {" "}
+          <Badge tone="danger">Some unaccounted for</Badge>
+        </>
+      )}
     </>
   );
 }
