@@ -128,6 +128,7 @@ export class UsageReport {
         [part, "unaccounted", unaccounted],
       ];
     });
+
     const asUnits = await this.collect<Holding>(
       "SELECT id FROM units WHERE stock_owner = ? AND version",
       (id) => {
@@ -137,6 +138,7 @@ export class UsageReport {
           : [];
       },
     );
+
     const byPart = Map.groupBy([...inLots, ...asUnits], ([part]) => idToText("vers", part));
     return Array.from(byPart, ([part, held]) => {
       const total = (wanted: Condition) => {

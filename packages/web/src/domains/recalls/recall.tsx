@@ -185,12 +185,14 @@ function Reach({ page }: PageProps) {
   const me = useMe();
   const recall = idToText("rcll", id);
   const load = useRead((client) => readReach(client, id), [recall], isSpreading);
+
   const remedyCell = ({ id: unit, remedy, isInPart, owner }: RecalledUnit) => {
     if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;
     if (isInPart) return <span class="muted">See its part</span>;
     if (cause !== "recall" || !isMe(me, owner)) return <Badge>None yet</Badge>;
     return <RemedyStep recall={id} unit={unit} onDone={load.reload} />;
   };
+
   return (
     <Loaded load={load}>
       {([progress, lots, units, goods]) => (
