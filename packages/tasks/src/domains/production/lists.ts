@@ -5,6 +5,7 @@ import { entityList } from "../../declarations/entity-list.ts";
 import type { Badges } from "../../declarations/output.ts";
 import { type ShownState, shownState, stateRule, statusRule } from "../../declarations/state-rule.ts";
 import { WARNING_LABELS } from "../../records/warnings.ts";
+import type { HeldLot } from "./whole-batch.ts";
 
 export const jobState = statusRule(jobs, {
   OPEN: ["Not started", "warning"],
@@ -65,17 +66,25 @@ export const machineList = entityList(machines, {
   }),
 });
 
-const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
+const LOT_STATUSES: Badges<Lot["status"] | "REVERSED" | "UNACCOUNTED"> = {
   OPEN: ["In stock", "success"],
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
+  UNACCOUNTED: ["Unaccounted for", "danger"],
   EXHAUSTED: ["None left", "neutral"],
   REVERSED: ["Reversed", "neutral"],
   WITHDRAWN: ["Cancelled", "neutral"],
 };
 
-export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
+export function isAllMissing(lot: HeldLot): boolean {
+  return lot.unaccounted !== undefined && quantityAtHand(lot) === 0;
+}
+
+export function shownLotStatus(lot: HeldLot): keyof typeof LOT_STATUSES {
+  if (isAllMissing(lot)) return "UNACCOUNTED";
+
+  const { status, reversed, consumed } = lot;
   return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
 }
 
@@ -92,8 +101,18 @@ export const lotState = stateRule(lots, {
 
 export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;
 
-/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. */
-export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved">[]) {
+/** What is left of a lot, without the goods that a receipt reported missing. */
+export function quantityAtHand({ left, unaccounted }: Pick<HeldLot, "left" | "unaccounted">): number {
+  return left - (unaccounted ?? 0);
+}
+
+/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. `left` excludes `unaccounted`. */
+export function totalsOf(all: readonly Pick<HeldLot, "status" | "left" | "reserved" | "unaccounted">[]) {
+  const unaccounted = all.reduce((total, it) => total + (it.unaccounted ?? 0), 0);
+  const stock = all
+    .map((it) => ({ ...it, left: quantityAtHand(it) }))
+    .filter((it) => it.left > 0 || it.unaccounted === undefined);
+
   const sum = (name: "left" | "reserved", ...statuses: readonly Lot["status"][]) =>
     stock.reduce(
       (total, it) => total + (statuses.length === 0 || statuses.includes(it.status) ? it[name] : 0),
@@ -101,12 +120,13 @@ export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved
     );
   const onSite = (["BLOCKED", "QUARANTINED", "OPEN"] as const).filter((it) => sum("left", it) > 0);
   const isMixed = onSite.length > 1 && onSite.includes("OPEN");
+  const withoutStock = unaccounted > 0 ? "UNACCOUNTED" : "EXHAUSTED";
   const status: keyof typeof BATCH_STATUSES = isMixed
     ? "MIXED"
-    : (onSite[0] ?? stock[0]?.status ?? "EXHAUSTED");
+    : (onSite[0] ?? stock[0]?.status ?? withoutStock);
   const held = sum("left", "QUARANTINED", "BLOCKED");
   const inTransit = sum("left", "IN_TRANSIT");
-  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
+  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit, unaccounted };
 }
 
 /** The state of a batch's lots together. One expired lot makes the stock expired. */
