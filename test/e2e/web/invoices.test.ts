@@ -37,7 +37,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
 
   const { free } = await balanceOf(financier);
   await actAs(page, "financier");
-  await submitForm(page, "Accept the offer");
+  await press(page, "Accept the offer");
   await actAs(page, "cy");
   const invoice = new URL(page.url()).pathname;
   await goTo(page, "/inbox");

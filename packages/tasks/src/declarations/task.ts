@@ -19,7 +19,26 @@ interface TaskOutcome<F, Result> {
   readonly result: Result;
 }
 
-interface Declaration<F extends Fields, Result, Report> extends Steps<F, Result> {
+type FieldName<F> = keyof F & string;
+
+/** How the form of a task that edits or continues a record starts. Commands and the SDK do not use it. */
+interface InitialValues<F, From extends FieldName<F>> {
+  /** The field that names the record. Leave it out if the record is the caller's own. */
+  readonly from?: From;
+  /** The task only changes the record, so the form refuses to send it unchanged. */
+  readonly isEdit?: boolean;
+  /** The task replaces these fields as a whole, so the form sends all of them if one has changed. */
+  readonly together?: readonly NoInfer<FieldName<F>>[];
+  /** The text of each field. An optional field must have this same value if it is left out. */
+  read(
+    client: TaskClient,
+    subject: NoInfer<NonNullable<Values<F>[From]>>,
+  ): Promise<NoInfer<{ readonly [Name in keyof F]?: string | readonly string[] | undefined }>>;
+}
+
+interface Declaration<F extends Fields, Result, Report, From extends FieldName<F> = FieldName<F>>
+  extends Steps<F, Result> {
+  readonly initial?: InitialValues<F, From>;
   /** A report can have further properties for `output`, such as a record that it has read. */
   readonly report: string | ((outcome: TaskOutcome<F, Result>) => Report | Promise<Report>);
   /** New ids and other results, from which the result's schema is derived. The id of the task's record is added. */
@@ -36,9 +55,12 @@ type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown, Tas
 
 const declarations = new WeakMap<object, Untyped>();
 
-export function task<const F extends Fields, Result, Report extends TaskReport | string>(
-  declaration: Declaration<F, Result, Report>,
-): Task<F, Result>;
+export function task<
+  const F extends Fields,
+  Result,
+  Report extends TaskReport | string,
+  From extends FieldName<F>,
+>(declaration: Declaration<F, Result, Report, From>): Task<F, Result>;
 export function task(declared: Untyped): object {
   const declaration: Untyped = {
     ...declared,

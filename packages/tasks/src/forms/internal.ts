@@ -6,6 +6,7 @@ export * from "./common-tasks.ts";
 export * from "./editors.ts";
 export * from "./everyday-words.ts";
 export * from "./field-errors.ts";
+export * from "./initial-values.ts";
 export * from "./matching.ts";
 export * from "./plain-values.ts";
 export * from "./record-options.ts";

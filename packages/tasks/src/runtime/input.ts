@@ -29,7 +29,7 @@ export async function viewerOf(client: TaskClient): Promise<Viewer> {
   return { client, now: client.now(), isMe: (id: Id<"acct"> | undefined) => !!id && equalBytes(id, me) };
 }
 
-function entriesOf(entries: Entries, name: string): readonly Entry[] {
+export function entriesOf(entries: Entries, name: string): readonly Entry[] {
   return [entries[name] ?? []].flat().filter((it) => it !== "");
 }
 

@@ -4,6 +4,7 @@ import { toJson } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import {
   type AnyTask,
+  applies,
   currencyOfRecord,
   type Entries,
   performTask,
@@ -12,7 +13,7 @@ import {
   type TaskResult,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { recordCaption } from "@touchmark/tasks/internal/forms";
+import { changedEntries, recordCaption } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
@@ -22,6 +23,7 @@ import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
+import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { useIsPermitted } from "./permission.ts";
 import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
@@ -78,14 +80,21 @@ export function TaskForm(
   const fields = useTaskFields(task, props);
   const start = useStartTask();
   const record = props.fixed?.[recordFieldOf(task)?.name ?? ""];
+
+  const { current } = fields;
+  const submitLabel = onCancel ? "Continue" : task.title;
+  const submit = () =>
+    start(task, changedEntries(task, fields.entries, current.entries), {
+      ...props,
+      onError: fields.showError,
+    });
+
+  if (current.isLoading) return <Loading />;
   return (
-    <Form
-      submitLabel={onCancel ? "Continue" : task.title}
-      onCancel={onCancel}
-      onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
-    >
+    <Form submitLabel={submitLabel} onCancel={onCancel} onSubmit={submit}>
       {onCancel && typeof record === "string" && <FixedRecord id={record} task={task} />}
       {children}
+      {current.error !== undefined && <ErrorNotice error={current.error} />}
       {fields.renderRest()}
     </Form>
   );
@@ -122,7 +131,8 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   // The dialog stays open if one of the page's own controls replaces the task.
   const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(
-    ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
+    ([name, it]) =>
+      isShown(first, name, fixed) && applies(first.input, name, fixed) && it.kind.control.kind !== "provided",
   );
   const needsDialog = hasForm || note !== undefined || tasks.length > 1;
 

@@ -28,6 +28,7 @@ import { fileInputOf } from "../records/file-input.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Checkbox, FileField, Select, TextArea, type ValueProps } from "../ui/forms/fields.tsx";
 import { capitalize } from "../ui/text.ts";
+import { type RecordValues, useInitialValues } from "./use-initial-values.ts";
 import { Group, optionsOf, Rows, ValueControl } from "./value-controls.tsx";
 
 interface ControlProps {
@@ -127,7 +128,7 @@ function focusError(): void {
 export interface TaskFieldsOptions {
   /** The entries that the page fixes, such as the id of its record. The form does not show these fields. */
   readonly fixed?: Entries | undefined;
-  /** The entries that the form starts with. */
+  /** The entries that the page or a link proposes. They replace the initial values that the task declares. */
   readonly initial?: Entries | undefined;
   readonly currency?: string | undefined;
   /** Optional fields that the task needs, given the entries that the page fixes. */
@@ -139,6 +140,8 @@ export interface TaskFieldsOptions {
 export interface TaskFields {
   /** Pass these to `performTask`. */
   readonly entries: Entries;
+  /** The initial values that the task has read from its record. */
+  readonly current: RecordValues;
   set(name: string, value: Entry | readonly Entry[]): void;
   /** Pass it as `onError`. It shows an error beside its field, and returns false if the form has no such field. */
   readonly showError: (error: unknown) => boolean;
@@ -160,12 +163,14 @@ export function useTaskFields(
   task: AnyTask,
   { fixed = {}, initial = {}, currency, choices, required }: TaskFieldsOptions = {},
 ): TaskFields {
-  const [entered, setEntered] = useState(initial);
+  const [proposed] = useState(initial);
+  const [entered, setEntered] = useState<Entries>({});
+  const current = useInitialValues(task, { ...proposed, ...fixed }, entered);
   const [error, setError] = useState<FieldError>();
   useEffect(() => error && focusError(), [error]);
 
   const showsErrors = new Set<string>();
-  const all = { ...entered, ...fixed };
+  const all = { ...current.entries, ...proposed, ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
   const listOf = (name: string): readonly Entry[] => [all[name] ?? []].flat();
 
@@ -225,5 +230,5 @@ export function useTaskFields(
     return found !== undefined && showsErrors.has(found.field);
   };
 
-  return { entries, showError, set, render, renderRest };
+  return { entries, current, showError, set, render, renderRest };
 }

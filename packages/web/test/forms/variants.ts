@@ -198,6 +198,8 @@ export class FormVariants {
     form.dispatchEvent(new screen.window.Event("submit"));
     await screen.settle();
     const problem = form.querySelector("[role=alert]")?.textContent;
+    // A form that has started from its record refuses to send it unchanged.
+    if (screen.outcomes.length === 0 && problem?.includes("nothing to change")) return;
     expectAccepted(
       await (screen.outcomes.pop() ?? new Error(`no task was started: ${problem}`)),
       description,

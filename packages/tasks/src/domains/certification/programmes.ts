@@ -5,6 +5,7 @@ import { formatMeasurement, quantityIn, shortId, storageUnitOf } from "@touchmar
 import { addNanos, equalBytes, type Id, idToText } from "@touchmark/core";
 import { audits, failedAudits, type Office, type Programme, programmes, standards } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { quantityEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { measurementField, standardField } from "../../fields/production.ts";
 import { requireStatus, viewerHasRole } from "../../records/checks.ts";
@@ -209,6 +210,14 @@ export const amendProgramme = task({
     programme: programmeField(CERTIFIED),
     capacity: measurementField("Capacity", "The new total, such as 800kg"),
     audit: auditField,
+  },
+  initial: {
+    from: "programme",
+    isEdit: true,
+    async read(client, id) {
+      const { capacity, unit } = await client.require(programmes, id);
+      return { capacity: quantityEntry(capacity, unit) };
+    },
   },
   execute: (client, { programme, ...input }, run) =>
     run.submitOnly(async () => {

@@ -1,7 +1,7 @@
 /** Standards and their editions. */
 
 import { InputError, op } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
+import { durationToText, idToText } from "@touchmark/core";
 import { standardCodes, standards } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
@@ -76,6 +76,13 @@ export const reviseStandard = task({
       .integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER)
       .optional(),
     auditMaxAge: field.duration("Maximum audit age", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
+  },
+  initial: {
+    from: "standard",
+    async read(client, id) {
+      const { version, auditMaxAge } = await client.require(standards, id);
+      return { edition: `${version + 1}`, auditMaxAge: durationToText(auditMaxAge) };
+    },
   },
   execute: (client, { standard, document, ...input }, run) =>
     submitWithDocument(client, run, document, async (digest) => {

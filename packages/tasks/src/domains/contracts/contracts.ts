@@ -18,6 +18,7 @@ import {
 } from "@touchmark/state/contracts";
 import type { ResultKinds } from "../../declarations/output-kinds.ts";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { isSellable, unitFields, wherePrivate } from "../../fields/units.ts";
 import { requireActingAs, requireStatus } from "../../records/checks.ts";
@@ -273,6 +274,13 @@ export const acceptContract = task({
     amount: amountField("Funds", `The amount to prefund. ${FUNDS_HINT}`).flag("funds"),
   },
   inbox: ["contract.accept"],
+  initial: {
+    from: "contract",
+    async read(client, id) {
+      const { terms } = await requireContractIn(client, id, ["OFFERED"]);
+      return { amount: await amountEntry(client, defaultFunds(terms, undefined), terms.currency) };
+    },
+  },
   execute: (client, { contract, ...input }, run) =>
     run.submitOnly(async () => {
       const { terms } = await requireContractIn(client, contract, ["OFFERED"]);
@@ -327,6 +335,14 @@ export const fundContract = task({
     amount: field.money("Funds", `The amount to add. ${FUNDS_HINT}`).optional(),
   },
   inbox: ["contract.fund"],
+  initial: {
+    from: "contract",
+    async read(client, id) {
+      const { terms, account } = await requireContractIn(client, id, RUNNING);
+      const funds = defaultFunds(terms, account);
+      return funds === 0 ? {} : { amount: await amountEntry(client, funds, terms.currency) };
+    },
+  },
   execute: (client, { contract, ...input }, run) =>
     run.submitOnly(async () => {
       const { terms, account } = await requireContractIn(client, contract, RUNNING);

@@ -17,6 +17,7 @@ import {
   type Attachment,
   accessTerms,
   bills,
+  designs,
   designVersions,
   type FileRecord,
   files,
@@ -24,6 +25,7 @@ import {
   type Version,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { requireNotPart, requireOwnDesign, requireOwnVersion } from "../../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../../records/design-metadata.ts";
@@ -129,6 +131,7 @@ export const reviseDesign = task({
     ),
     ...DESIGN_OPTIONS,
   },
+  initial: { from: "version", read: inheritedEntries },
   async execute(client, input, run) {
     await requireNotPart(client, input.version);
     const { design } = await client.require(designVersions, input.version);
@@ -317,6 +320,28 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     ),
     tolerances: input.tolerances ?? previous.characteristics,
     steps: input.steps ?? (await readProcess(client, id)),
+  };
+}
+
+/** The listing and the terms that a new version inherits from the newest one. A confidential listing is not opened. */
+async function inheritedEntries(client: TaskClient, version: Id<"vers">) {
+  const { design } = await client.require(designVersions, version);
+  const { head } = await client.require(designs, design);
+  const id = toId("vers", head);
+  const { price, currency, policy, remix, remixBps, remixFloor } = await client.require(designVersions, id);
+
+  const metadata = await readMetadata(client, id);
+  const listing = policy === "private" ? undefined : metadata;
+  return {
+    title: listing?.title,
+    description: listing?.description,
+    tags: listing?.tags,
+    licence: metadata?.licence,
+    price: await amountEntry(client, price, currency),
+    policy,
+    remix,
+    remixBps: formatShare(remixBps),
+    remixFloor: await amountEntry(client, remixFloor, currency),
   };
 }
 

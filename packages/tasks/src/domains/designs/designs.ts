@@ -6,6 +6,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { designVersions, remixApprovals } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { quotedTitle, requireOwnVersion } from "../../records/design-lookup.ts";
 import { participantName } from "../../records/names.ts";
@@ -27,6 +28,14 @@ export const repriceDesign = task({
       "The new royalty for each unit. Existing orders keep their royalty, and makers' current offers end",
       { mayBeZero: true },
     ),
+  },
+  initial: {
+    from: "version",
+    isEdit: true,
+    async read(client, id) {
+      const { price, currency } = await client.require(designVersions, id);
+      return { price: await amountEntry(client, price, currency) };
+    },
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {

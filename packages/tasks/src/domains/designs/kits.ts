@@ -4,8 +4,9 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
-import { type Job, jobs, kitSettings, kits } from "@touchmark/state";
+import { designVersions, type Job, jobs, kitSettings, kits } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { quotedTitle } from "../../records/design-lookup.ts";
 import { resolve } from "../../records/names.ts";
@@ -144,6 +145,15 @@ export const repriceKit = task({
   summary: "Change a kit's fee for new orders",
   examples: ['"Wheel hub" --fee 0.30 --as mia'],
   input: { kit: OWN_KIT, fee: field.money("Fee", "The new fee for each unit", { mayBeZero: true }) },
+  initial: {
+    from: "kit",
+    isEdit: true,
+    async read(client, id) {
+      const { fee, version } = await client.require(kits, id);
+      const { currency } = await client.require(designVersions, version);
+      return { fee: await amountEntry(client, fee, currency) };
+    },
+  },
   execute: (_, input, run) => run.submitOnly(() => op("kit.reprice", input)),
   report: ({ input, shown }) => ({
     message: `The kit now costs ${shown.fee} per unit.`,

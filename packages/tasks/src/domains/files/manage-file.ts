@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  accessTerms,
   attachments,
   type FileRecord,
   type FileRequest,
@@ -13,14 +14,17 @@ import {
   hasFileGrant,
   isLicensedContent,
   isPartFile,
+  NO_ACCESS_TERMS,
   standards,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { participantName } from "../../records/names.ts";
 import { linkedRecords } from "../../records/related.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Viewer } from "../../runtime/field.ts";
+import { keyText } from "../../runtime/ids.ts";
 import { ignoreForbidden } from "../../runtime/ledger-reads.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
 import { suggest, type TaskReport } from "../../runtime/task-runner.ts";
@@ -79,6 +83,10 @@ function isLicensed(client: TaskClient, record: FileRecord): Promise<boolean> {
 const LICENSED_FILE = fileFields({
   where: async (it, viewer) => (await isOwn(it, viewer)) && (await isLicensed(viewer.client, it)),
 });
+
+async function accessTermsOf(client: TaskClient, id: Id<"file">) {
+  return (await client.get(accessTerms, await requireLicensedSubject(client, id))) ?? NO_ACCESS_TERMS;
+}
 
 function fileReport(file: Id<"file">, message: string): TaskReport {
   return { message, next: [suggest("file.show", idToText("file", file))] };
@@ -154,6 +162,16 @@ export const restrictFile = task({
       .optional(),
     none: field.flag("No restriction", "Lift the restriction"),
   },
+  initial: {
+    from: "file",
+    isEdit: true,
+    async read(client, id) {
+      const { restriction } = await accessTermsOf(client, id);
+      if (restriction === undefined) return {};
+      const standard = keyText(standards, restriction.standard);
+      return restriction.kind === "machine" ? { machines: standard } : { makers: standard };
+    },
+  },
   async execute(client, { file, makers, machines, none }, run) {
     if ([makers, machines, none].filter(Boolean).length !== 1) {
       throw new InputError(
@@ -189,6 +207,16 @@ export const setFileFee = task({
     ...LICENSED_FILE,
     amount: field.money("Access fee", "An amount of 0 removes the fee", { mayBeZero: true }).positional(),
     currency: field.currency(),
+  },
+  initial: {
+    from: "file",
+    isEdit: true,
+    async read(client, id) {
+      const { fee } = await accessTermsOf(client, id);
+      return fee === undefined
+        ? {}
+        : { amount: await amountEntry(client, fee.amount, fee.currency), currency: fee.currency };
+    },
   },
   execute: (client, { file, amount, currency }, run) =>
     run.submitOnly(async () => {

@@ -171,7 +171,11 @@ export const acceptReceivable = task({
   examples: ['"Wheel hub" --max-price 48.00 --as financier'],
   input: {
     receivable: receivableField("OPEN", isOfferedToMe),
-    maxPrice: field.money("Price limit", "Fail if the price is higher", { mayBeZero: true }).optional(),
+    // On a page, the confirmation shows the price, so the button needs no form.
+    maxPrice: field
+      .money("Price limit", "Fail if the price is higher", { mayBeZero: true })
+      .optional()
+      .hiddenBy("receivable"),
   },
   inbox: ["receivable.accept"],
   execute: (client, { receivable: id, maxPrice }, run) =>

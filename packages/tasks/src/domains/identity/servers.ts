@@ -3,6 +3,7 @@ import { InputError, op } from "@touchmark/client";
 import { isServerUrl } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
 import { field } from "../../fields/field.ts";
+import { serverOf } from "../../records/servers.ts";
 
 function parseServerUrl(text: string): string {
   const url = text.toLowerCase().replace(/\/$/, "");
@@ -28,6 +29,11 @@ export const setServer = task({
       })
       .optional()
       .positional(),
+  },
+  initial: {
+    isEdit: true,
+    together: ["url"],
+    read: async (client) => ({ url: await serverOf(client, await client.me()) }),
   },
   execute: (_, { url }, run) => run.submitOnly(() => op("participant.setServer", { url })),
   report: "Saved the address of your server.",

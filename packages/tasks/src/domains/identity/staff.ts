@@ -25,6 +25,7 @@ import {
   type StaffTerms,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry, dateEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { lookUpParticipant } from "../../fields/records.ts";
 import { participantName } from "../../records/names.ts";
@@ -330,6 +331,32 @@ export const changeStaff = task({
     period: periodField.optional(),
     validFor: validForField.optional(),
     signOnId: signOnField,
+  },
+  initial: {
+    from: "member",
+    isEdit: true,
+    async read(client, member) {
+      const appointment = await staffMember(client, await client.me(), member);
+      if (appointment === undefined) return {};
+
+      const { roles, limit, period, administers } = appointment.staff;
+      const currency = (limit ?? administers?.cap)?.currency;
+      // The form has one currency for both amounts.
+      const entryOf = async (money: StaffTerms["limit"]) =>
+        money !== undefined && money.currency === currency
+          ? await amountEntry(client, money.amount, money.currency)
+          : undefined;
+      return {
+        roles,
+        currency,
+        limit: await entryOf(limit),
+        period: durationToText(period),
+        validFor: dateEntry(appointment.until),
+        mayGrant: administers?.roles,
+        people: administers?.peopleMax.toString(),
+        cap: await entryOf(administers?.cap),
+      };
+    },
   },
   async execute(client, { member: to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {

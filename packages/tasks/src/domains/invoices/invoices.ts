@@ -2,6 +2,7 @@ import { op } from "@touchmark/client";
 import { Amount, idToText } from "@touchmark/core";
 import { amountDue, type Invoice, invoices } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { versionTitle } from "../../records/design-metadata.ts";
 import { participantName } from "../../records/names.ts";
@@ -25,6 +26,14 @@ export const payInvoice = task({
     amount: field.money("Amount", "Leave it out to pay all that is due").optional().positional(),
   },
   inbox: ["invoice.pay"],
+  initial: {
+    from: "invoice",
+    async read(client, id) {
+      const invoice = await client.require(invoices, id);
+      const due = amountDue(invoice, await client.businessTime());
+      return { amount: await amountEntry(client, due, invoice.currency) };
+    },
+  },
   async execute(client, input, run) {
     const { invoice: id } = input;
     await run.submitOnly(async () => {

@@ -4,6 +4,8 @@ import { InputError, op } from "@touchmark/client";
 import { formatRange, parseMaterial } from "@touchmark/client/files";
 import {
   baseUnitsOf,
+  displayUnitOf,
+  formatDecimal,
   formatMeasurement,
   measurementIn,
   parseMeasurement,
@@ -22,10 +24,12 @@ import {
   versionsOfLine,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { quantityEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { measurementField } from "../../fields/production.ts";
 import { ROWS } from "../../fields/rows.ts";
 import { BILL_LINE, NAMED_VALUE } from "../../fields/structures.ts";
+import { type NamedLine, nameLines, readBillLines } from "../../records/bill-lines.ts";
 import { ownerOf, resolveVersion } from "../../records/design-lookup.ts";
 import { versionTitle } from "../../records/design-metadata.ts";
 import { batchesOf } from "../../runtime/batches.ts";
@@ -80,6 +84,63 @@ function linesField(label: string, hint: string, structure = BILL_LINE) {
   return field.text(label, hint).structured(structure).list().optional();
 }
 
+/** The inverse of `parseLine`. Undefined if the line's quantity for this output is not a decimal number. */
+function lineEntry(line: NamedLine, output: number): string | undefined {
+  const { item, min, max, per, unit } = line;
+  const extraDecimals = Math.log10(per / output);
+  const isScalable = item.kind === "version" && Number.isInteger(extraDecimals);
+  if (per !== output && !isScalable) return undefined;
+
+  const shown = displayUnitOf(min, unit);
+  const bounds = [...new Set([min, max])].map((bound) => {
+    const number = formatDecimal(bound, shown.decimals + extraDecimals);
+    return (number.includes(".") ? number.replace(/\.?0+$/, "") : number) + shown.name;
+  });
+  const names = item.kind === "class" ? [item.class] : versionsOfLine(line).map((it) => idToText("vers", it));
+  return `${names.join("|")}=${bounds.join("..")}`;
+}
+
+function fieldOfLine({ item, isOptional, isInstalled }: BillLine) {
+  if (item.kind === "class") return "materials";
+  if (isInstalled) return "installed";
+  return isOptional ? "optional" : "lines";
+}
+
+/** Throws for an imported bill that the fields cannot express, because sending it back would change it. */
+async function billEntries(client: TaskClient, id: Id<"vers">) {
+  const { unit } = await requirePart(client, id);
+  const lines = await nameLines(client, await readBillLines(client, id));
+  if (lines.length === 0) return {};
+
+  const output = Math.min(...lines.map((it) => it.per));
+  const laterRevisions = lines.some((it) => it.acceptsRevisions);
+  const entries: Record<ReturnType<typeof fieldOfLine>, string[]> = {
+    lines: [],
+    optional: [],
+    installed: [],
+    materials: [],
+  };
+  for (const line of lines) {
+    const entry = lineEntry(line, output);
+    const name = fieldOfLine(line);
+    const losesOptional = line.isOptional && name !== "optional";
+    const gainsRevisions = laterRevisions && !line.acceptsRevisions && (await namesOwnPart(client, line));
+    if (entry === undefined || losesOptional || gainsRevisions) {
+      throw new InputError(
+        `this form cannot show the bill's line for ${line.name}`,
+        "Enter the whole bill, or import it again.",
+      );
+    }
+    entries[name].push(entry);
+  }
+
+  return {
+    ...entries,
+    laterRevisions: laterRevisions ? "true" : undefined,
+    per: quantityEntry(output, unit),
+  };
+}
+
 export const setBill = task({
   name: "part.bill.set",
   operations: ["part.setBill"],
@@ -105,6 +166,12 @@ export const setBill = task({
       "Output",
       "The quantity that the lines make. The default is 1 piece, kg, m or l",
     ).optional(),
+  },
+  initial: {
+    from: "part",
+    isEdit: true,
+    together: ["lines", "optional", "installed", "materials", "laterRevisions", "per"],
+    read: billEntries,
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {

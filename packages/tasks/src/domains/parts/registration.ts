@@ -1,6 +1,6 @@
 /** PT-1: registers parts and their revisions. */
 import { InputError, op } from "@touchmark/client";
-import { partLabel, partUnitOf } from "@touchmark/client/text";
+import { formatUnit, partLabel, partUnitOf } from "@touchmark/client/text";
 import { encode, type Id, must } from "@touchmark/core";
 import {
   bills,
@@ -66,6 +66,10 @@ export async function registerParts(
 
 const REVISION = partTextField("Revision", "The revision's name, such as B", PART_REVISION_BYTES_MAX);
 const NAME = partTextField("Name", "What the part is", PART_NAME_BYTES_MAX).optional();
+
+function publicName({ name, hiddenName }: Part): string | undefined {
+  return hiddenName === undefined ? name : undefined;
+}
 
 export const createPart = task({
   name: "part.create",
@@ -150,6 +154,17 @@ export const correctPart = task({
       .flag("divisible"),
   },
   corrects: ["part.registered", "part.corrected"],
+  initial: {
+    from: "part",
+    isEdit: true,
+    together: ["unit", "isDivisible"],
+    async read(client, id) {
+      const part = await requirePart(client, id);
+      const unit = formatUnit(part.unit);
+      const isDivisible = partUnitOf(unit, false) !== part.unit;
+      return { name: publicName(part), unit, isDivisible: isDivisible ? "true" : undefined };
+    },
+  },
   async execute(client, { part: version, reason, ...input }, run) {
     if ((input.name ?? input.unit) === undefined) {
       throw new InputError("there is nothing to change", "Give a name or a unit.");
@@ -182,6 +197,10 @@ export const revisePart = task({
     revision: REVISION.positional(),
     name: NAME,
     omitsBill: field.flag("Start without a bill", "Do not copy the bill").flag("without-bill"),
+  },
+  initial: {
+    from: "part",
+    read: async (client, id) => ({ name: publicName(await requirePart(client, id)) }),
   },
   async execute(client, input, run) {
     const { part, version: previous, nameFile } = await readPartPage(client, input.part);

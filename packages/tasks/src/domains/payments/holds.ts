@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { participantName } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
@@ -76,6 +77,13 @@ export const releaseHold = task({
     amount: field.money("Amount", "How much to pay. By default, all that is left").optional().positional(),
   },
   inbox: ["hold.post"],
+  initial: {
+    from: "hold",
+    async read(client, id) {
+      const { left, currency } = await requirePaymentHold(client, id);
+      return { amount: await amountEntry(client, left, currency) };
+    },
+  },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { payer, payee, left, currency } = await requirePaymentHold(client, input.hold);

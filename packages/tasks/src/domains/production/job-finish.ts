@@ -229,6 +229,13 @@ export const finishJob = task({
   input: FINISH_FIELDS,
   inbox: ["job.finish"],
   fixes: { LOT_RECALLED: "production.job.acknowledge-recall" },
+  initial: {
+    from: "job",
+    async read(client, id) {
+      const { quantity, made } = await client.require(jobs, id);
+      return { quantity: `${quantity - made}` };
+    },
+  },
   async execute(client, input, run) {
     const { job } = input;
     const receipt = await run.submit("produce", async () => {

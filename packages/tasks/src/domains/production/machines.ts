@@ -47,6 +47,10 @@ const PROFILE_FIELDS = {
   region: field.text("Region", "Its country or subdivision, such as DE or DE-BY").optional(),
 };
 
+function otherTags(tags: readonly string[]): readonly string[] {
+  return tags.filter((it) => !/^(?:process|material):/.test(it));
+}
+
 function profileFields(
   profile: Values<typeof PROFILE_FIELDS>,
   current: Pick<Machine, "site" | "region" | "tags">,
@@ -55,7 +59,7 @@ function profileFields(
   const tags = [
     ...(profile.processes?.map((it) => `process:${it.toLowerCase()}`) ?? withPrefix("process:")),
     ...(profile.materials?.map((it) => `material:${it}`) ?? withPrefix("material:")),
-    ...(profile.tags ?? current.tags.filter((it) => !/^(?:process|material):/.test(it))),
+    ...(profile.tags ?? otherTags(current.tags)),
   ];
   const region = profile.region?.toUpperCase() ?? current.region;
   return { site: profile.site ?? current.site, region, tags: [...new Set(tags)] };
@@ -196,6 +200,22 @@ export const updateMachine = task({
   details: "A list replaces all of its earlier values. Everything that you leave out stays.",
   examples: ["mia-printer --material PLA --material PETG --as mia"],
   input: { machine: ownMachineField(), ...PROFILE_FIELDS },
+  initial: {
+    from: "machine",
+    isEdit: true,
+    async read(client, id) {
+      const { site, region, tags } = await client.require(machines, id);
+      const named = (prefix: string) =>
+        tags.filter((it) => it.startsWith(prefix)).map((it) => it.slice(prefix.length));
+      return {
+        site,
+        region,
+        processes: named("process:"),
+        materials: named("material:"),
+        tags: otherTags(tags),
+      };
+    },
+  },
   execute: (client, { machine, ...profile }, run) =>
     run.submitOnly(async () => {
       if (Object.values(profile).every((it) => it === undefined)) {

@@ -58,7 +58,7 @@ import { despatchOutside, referenceUsedError, SUBCONTRACT_BYTES_MAX } from "./de
 import { dividePrice } from "./divide-price.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import { lotToSendField, pickGoods } from "./picking.ts";
-import { purchaseField } from "./purchase-fields.ts";
+import { openPartEntries, purchaseField } from "./purchase-fields.ts";
 import { newSsccs, parseSscc } from "./sscc.ts";
 
 function parseLimit(text: string) {
@@ -335,6 +335,12 @@ export const despatchShipment = task({
   ],
   input: FIELDS,
   inbox: ["purchase.despatch"],
+  initial: {
+    from: "purchase",
+    read: async (client, id) => ({
+      parts: await openPartEntries(client, await client.require(purchaseOrders, id)),
+    }),
+  },
   async execute(client, input, run): Promise<Despatched> {
     const { to } = input;
     if (typeof to === "string") {

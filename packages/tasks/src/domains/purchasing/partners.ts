@@ -27,6 +27,14 @@ export const setPartner = task({
       .optional(),
     rename: field.text("New name", "Replaces the name in all your records", NAME).optional(),
   },
+  initial: {
+    from: "partner",
+    isEdit: true,
+    async read(client, name) {
+      const partner = (await PartnerList.read(client)).find(name);
+      return partner === undefined ? {} : { contact: partner.contact, rename: partner.name };
+    },
+  },
   execute: (client, { partner: name, contact, rename }, run) =>
     run.submitOnly(async () => {
       const list = await PartnerList.read(client);

@@ -56,6 +56,7 @@ import {
   takeShare,
 } from "../production/stock-changes.ts";
 import type { Goods } from "./packing.ts";
+import { undespatched } from "./purchase-fields.ts";
 import { describeItem } from "./shipment-page.ts";
 import { describeSteps } from "./subcontracted-steps.ts";
 
@@ -209,7 +210,7 @@ class Picker {
         ...it,
         line,
         tolerance: maxDelivery(it) - it.quantity,
-        open: it.quantity - it.inTransit - it.received,
+        open: undespatched(it),
       }))
       .sort((a, b) => Number(a.dueAt - b.dueAt));
   }

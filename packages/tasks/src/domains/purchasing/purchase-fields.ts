@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { parseMeasurement, quantityIn } from "@touchmark/client/text";
-import { equalBytes, type Id, Quantity } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, Quantity } from "@touchmark/core";
 import {
   designVersions,
   PURCHASE_LINES_MAX,
@@ -12,13 +12,15 @@ import {
   type UnitPrice,
   unitOfVersion,
 } from "@touchmark/state";
+import { dateEntry, quantityEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { PURCHASE_LINE } from "../../fields/structures.ts";
 import { versionField } from "../../fields/version.ts";
 import type { Deadline, TaskClient } from "../../runtime/client.ts";
 import type { FieldContext, Viewer } from "../../runtime/field.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
-import { parseUnitPrice, purchaseCurrency } from "../../shared/purchasing/prices.ts";
+import { parseUnitPrice, purchaseCurrency, unitPriceEntry } from "../../shared/purchasing/prices.ts";
+import { readableLines } from "../../shared/purchasing/purchase-lines.ts";
 
 export function purchaseField(
   where: (order: PurchaseOrder, viewer: Viewer) => boolean | Promise<boolean>,
@@ -137,4 +139,40 @@ export function findLine({ lines }: PurchaseOrder, { line, version }: LineInput)
   if (found.length <= 1) return found[0];
   const names = found.map((it) => `"line ${it + 1}"`).join(" or ");
   throw new InputError("several lines have this part", `Write ${names} instead of the part.`, "AMBIGUOUS");
+}
+
+/** The order's lines as entries of `linesField`, without the cancelled ones. */
+export async function lineEntries(client: TaskClient, order: PurchaseOrder): Promise<readonly string[]> {
+  const lines = await readableLines(client, order);
+  const currency = await purchaseCurrency(client, order.currency);
+
+  const entries = lines.map(async ({ version, quantity, price, dueAt }, index) => {
+    if (quantity === 0) return [];
+    const unit = unitOfVersion(await client.require(designVersions, version));
+    const isRepeated = lines.filter((it) => equalBytes(it.version, version)).length > 1;
+    const part = isRepeated ? `line ${index + 1}` : idToText("vers", version);
+    const priceText = price && unitPriceEntry(price, currency, unit);
+    return `${part}=${quantityEntry(quantity, unit)}${priceText ? ` at ${priceText}` : ""} by ${dateEntry(dueAt)}`;
+  });
+  return (await Promise.all(entries)).flat();
+}
+
+/** What the supplier has not despatched yet, as one PART=QUANTITY for each part. */
+export async function openPartEntries(
+  client: TaskClient,
+  { lines }: PurchaseOrder,
+): Promise<readonly string[]> {
+  const openLines = lines.filter((it) => undespatched(it) > 0);
+  const byPart = Map.groupBy(openLines, (it) => idToText("vers", it.version));
+
+  const entries = [...byPart].map(async ([part, ofPart]) => {
+    const { version } = must(ofPart[0], "a line");
+    const open = ofPart.reduce((sum, it) => sum + undespatched(it), 0);
+    return `${part}=${quantityEntry(open, unitOfVersion(await client.require(designVersions, version)))}`;
+  });
+  return await Promise.all(entries);
+}
+
+export function undespatched({ quantity, inTransit, received }: PurchaseOrder["lines"][number]): number {
+  return quantity - inTransit - received;
 }

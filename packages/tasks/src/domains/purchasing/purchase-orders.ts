@@ -1,6 +1,6 @@
 /** Placing, confirming, changing and ending purchase orders. */
 import { InputError, op } from "@touchmark/client";
-import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, Quantity } from "@touchmark/core";
 import {
   isPurchaseOpen,
   type LineTerms,
@@ -20,12 +20,20 @@ import type { Summary } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { termsDigest } from "../../runtime/terms.ts";
 import { partnerNamed } from "../../shared/files/partner-list.ts";
+import { describeExpected, expectedOnOrder } from "../../shared/purchasing/expected-lines.ts";
 import { hidePrices, pricedLines, purchaseCurrency } from "../../shared/purchasing/prices.ts";
 import { readableLines, summaryOfLines } from "../../shared/purchasing/purchase-lines.ts";
 import { describeCredit } from "../../shared/trade/payment-text.ts";
 import { partnerField } from "../files/partner-field.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
-import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
+import {
+  findLine,
+  type LineInput,
+  lineEntries,
+  linesField,
+  purchaseField,
+  undespatched,
+} from "./purchase-fields.ts";
 import { describePurchasePayment } from "./purchase-page.ts";
 
 const fixes = {
@@ -282,6 +290,13 @@ export const changePurchase = task({
       .optional(),
     tolerance: toleranceField,
   },
+  initial: {
+    from: "purchase",
+    isEdit: true,
+    read: async (client, id) => ({
+      lines: await lineEntries(client, await client.require(purchaseOrders, id)),
+    }),
+  },
   async execute(client, { purchase, lines, vat, tolerance }, run) {
     const order = await client.require(purchaseOrders, purchase);
     const { buyer, supplier, reference, revision } = order;
@@ -365,6 +380,27 @@ export const cancelPurchase = task({
   report: ({ shown }) => `Cancelled purchase order ${shown.purchase}.`,
 });
 
+async function closingSummary(client: TaskClient, order: PurchaseOrder): Promise<Summary> {
+  const lines = (await expectedOnOrder(client, order)).flatMap((expected) => {
+    const line = must(order.lines[expected.line], "the line");
+    const quantities = [
+      { label: "Still due", quantity: undespatched(line) },
+      { label: "In transit", quantity: line.inTransit },
+    ];
+    return quantities
+      .filter((it) => it.quantity > 0)
+      .map(({ label, quantity }) => ({ label, value: describeExpected(expected, quantity) }));
+  });
+
+  return {
+    title: `Close ${order.reference}`,
+    lines,
+    notes: [
+      "Goods that are still due can no longer be despatched. Shipments in transit can still be received.",
+    ],
+  };
+}
+
 export const closePurchase = task({
   name: "purchase.close",
   operations: ["purchase.close"],
@@ -375,7 +411,13 @@ export const closePurchase = task({
   input: {
     purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.status === "CONFIRMED").positional(),
   },
-  execute: (_, input, run) => run.submitOnly(() => op("purchase.close", input)),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await client.confirm(
+        await closingSummary(client, await client.require(purchaseOrders, input.purchase)),
+      );
+      return op("purchase.close", input);
+    }),
   fixes,
   report: ({ shown }) => `Closed purchase order ${shown.purchase}.`,
 });

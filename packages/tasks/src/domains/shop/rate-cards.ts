@@ -294,6 +294,13 @@ export const setRateCard = task({
     '"FDM printing" --lead-time 3d --as mia',
   ],
   input: CARD_FIELDS,
+  initial: {
+    from: "card",
+    async read(client, id) {
+      const card = await client.require(rateCards, id);
+      return rateCardEntries(card, await client.currency(card.currency));
+    },
+  },
   async execute(client, input, run): Promise<{ readonly card: Id<"card"> }> {
     const receipt = await run.submit("publish", async () => {
       await requireOwnRole(client, "maker");

@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { durationInWords, formatMoney, settlementText } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type AcknowledgedUnits,
   acknowledgementOfUnit,
@@ -27,6 +27,7 @@ import {
   units,
 } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry, dateEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { lookUpId } from "../../fields/records.ts";
 import { participantName } from "../../records/names.ts";
@@ -431,6 +432,20 @@ export const proposeOrderChange = task({
     '"Wheel hub" --cancel --as mia',
   ],
   input: proposalFields,
+  initial: {
+    from: "order",
+    isEdit: true,
+    async read(client, id) {
+      const { terms } = await client.require(orders, id);
+      return {
+        quantity: `${terms.quantity}`,
+        unitPrice: await amountEntry(client, terms.unitPrice, terms.currency),
+        dueIn: dateEntry(terms.dueAt),
+        lateMax: durationToText(terms.lateMax),
+        inspectionFee: await amountEntry(client, terms.inspectionFee, terms.currency),
+      };
+    },
+  },
   execute: (client, change, run) =>
     run.submitOnly(async () => {
       const order = await requireOrderFor(client, change.order, kindOfChange(change));

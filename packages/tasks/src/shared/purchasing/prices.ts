@@ -51,6 +51,17 @@ export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit:
   );
 }
 
+/** The text that `parseUnitPrice` reads. Undefined if the price is not a decimal number for one `formatUnit(unit)`. */
+export function unitPriceEntry(
+  { amount, per }: UnitPrice,
+  { decimals }: CurrencyFormat,
+  unit: string,
+): string | undefined {
+  const extraDecimals = Math.log10(per / baseUnitsOf(unit));
+  const isDecimal = Number.isInteger(extraDecimals) && extraDecimals >= 0;
+  return isDecimal ? formatDecimal(amount, decimals + extraDecimals) : undefined;
+}
+
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */
 function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
   const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];

@@ -188,7 +188,7 @@ function Member({ shown }: { readonly shown: Shown }) {
     <Item shown={shown} title={<ParticipantName id={shown.member} />}>
       {mayManage && (
         <>
-          <TaskButton small task={changeStaff} fixed={fixed} initial={{ roles: shown.staff.roles }}>
+          <TaskButton small task={changeStaff} fixed={fixed}>
             Change
           </TaskButton>
           <TaskButton small task={removeStaff} fixed={fixed}>

@@ -124,6 +124,5 @@ async function readUsedFields(client: TaskClient, job: Job): Promise<readonly Qu
 function FinishJob({ job, fields, style }: FinishJobProps) {
   const { entries: used, controls } = useQuantities(fields);
   const fixed = { job: idToText("job", job.id), used };
-  const initial = { quantity: `${job.record.quantity - job.record.made}` };
-  return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} note={controls} />;
+  return <TaskButton {...style} task={finishJob} fixed={fixed} note={controls} />;
 }
