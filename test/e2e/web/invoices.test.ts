@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { actAs, goTo, visit } from "./support/browser.ts";
-import { amountsIn, button, fill, press, savedText, submitForm, upload } from "./support/controls.ts";
+import { amountsIn, button, fill, press, savedText, upload } from "./support/controls.ts";
 import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
 
 const PARTIES = join(import.meta.dirname, "../../../examples/integrations/invoices/parties.yaml");

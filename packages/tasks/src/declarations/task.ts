@@ -39,6 +39,8 @@ interface InitialValues<F, From extends FieldName<F>> {
 interface Declaration<F extends Fields, Result, Report, From extends FieldName<F> = FieldName<F>>
   extends Steps<F, Result> {
   readonly initial?: InitialValues<F, From>;
+  /** Whether the optional fields make a difference for this record. If not, its button skips the form. */
+  needsForm?(client: TaskClient, input: NoInfer<Values<F>>): Promise<boolean>;
   /** A report can have further properties for `output`, such as a record that it has read. */
   readonly report: string | ((outcome: TaskOutcome<F, Result>) => Report | Promise<Report>);
   /** New ids and other results, from which the result's schema is derived. The id of the task's record is added. */

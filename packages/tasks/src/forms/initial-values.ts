@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { declarationOf } from "../declarations/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { AnyField, Entry } from "../runtime/field.ts";
-import { type Entries, entriesOf, TaskInput } from "../runtime/input.ts";
+import { type Entries, entriesOf, readEntries, TaskInput } from "../runtime/input.ts";
 import type { AnyTask } from "../runtime/task-runner.ts";
 import { editorOf, joinRow, splitRow } from "./editors.ts";
 
@@ -26,6 +26,12 @@ export async function readInitialValues(
   const parser = new TaskInput(client, input, { given: {}, entries: { [initial.from]: subject } });
   const value = field && (await parser.valueOf(field));
   return value === undefined || value === null ? {} : await initial.read(client, value);
+}
+
+/** False if the task says that its form would offer no choice for the record in `fixed`. */
+export async function isFormNeeded(client: TaskClient, task: AnyTask, fixed: Entries): Promise<boolean> {
+  const { needsForm, input } = declarationOf(task);
+  return (await needsForm?.(client, await readEntries(client, input, fixed))) ?? true;
 }
 
 /** Rows with the same first cell are the same row. */

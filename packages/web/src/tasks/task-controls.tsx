@@ -13,7 +13,7 @@ import {
   type TaskResult,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { changedEntries, recordCaption } from "@touchmark/tasks/internal/forms";
+import { changedEntries, isFormNeeded, recordCaption } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
@@ -82,6 +82,13 @@ export function TaskForm(
   const record = props.fixed?.[recordFieldOf(task)?.name ?? ""];
 
   const { current } = fields;
+  // A dialog has opened before its fields, so the browser could not focus the first one.
+  useEffect(() => {
+    if (!current.isLoading) return undefined;
+    return () =>
+      document.querySelector("dialog[open]")?.querySelector<HTMLElement>("input, select, textarea")?.focus();
+  }, [current.isLoading]);
+
   const submitLabel = onCancel ? "Continue" : task.title;
   const submit = () =>
     start(task, changedEntries(task, fields.entries, current.entries), {
@@ -121,6 +128,7 @@ export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | n
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [openName, setOpenName] = useState<string>();
+  const client = useClient();
   const start = useStartTask();
 
   const { fixed = {} } = props;
@@ -134,7 +142,16 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
     ([name, it]) =>
       isShown(first, name, fixed) && applies(first.input, name, fixed) && it.kind.control.kind !== "provided",
   );
-  const needsDialog = hasForm || note !== undefined || tasks.length > 1;
+  const hasOwnControls = note !== undefined || tasks.length > 1;
+  const isForOneRecord = props.perform === undefined;
+
+  const needsDialog = async (): Promise<boolean> => {
+    if (hasOwnControls) return true;
+    // If the record cannot be read, the task reports that after the form.
+    return hasForm && isForOneRecord ? await isFormNeeded(client, first, fixed).catch(() => true) : hasForm;
+  };
+  const begin = async () =>
+    (await needsDialog()) ? setOpenName(first.name) : await start(first, fixed, props);
 
   const close = () => setOpenName(undefined);
   const onDone = (report: TaskResult): void => {
@@ -145,7 +162,7 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   const options = tasks.map((it) => ({ value: it.name, label: it.title, hint: `${it.summary}.` }));
   return (
     <>
-      <Button {...props} onClick={() => (needsDialog ? setOpenName(first.name) : start(first, fixed, props))}>
+      <Button {...props} onClick={begin}>
         {children ?? first.title}
       </Button>
       {open && (

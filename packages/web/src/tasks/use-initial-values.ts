@@ -3,6 +3,7 @@ import type { AnyTask, Entries } from "@touchmark/tasks/internal";
 import { initialValuesOf, readInitialValues } from "@touchmark/tasks/internal/forms";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
+import { useAfterPause } from "../ui/use-after-pause.ts";
 
 export interface RecordValues {
   readonly entries: Entries;
@@ -19,15 +20,19 @@ export function useInitialValues(task: AnyTask, given: Entries, entered: Entries
   const isPicked = from !== undefined && from in entered;
   const subject = from === undefined ? "" : [(isPicked ? entered : given)[from] ?? []].flat().join("");
 
-  // A picker enters an id. Any other text may still be incomplete.
-  const hasSubject = isPicked ? entityOfId(subject) !== undefined : from === undefined || subject !== "";
-  const isWanted = declared !== undefined && hasSubject;
+  // A picker enters a whole id. Other text is read after a pause in the typing.
+  const paused = useAfterPause(subject);
+  const isComplete = !isPicked || entityOfId(subject) !== undefined || paused === subject;
+  const isNamed = from === undefined || subject !== "";
+  // The network's only currency needs no entry.
+  const isInferred = from !== undefined && task.input[from]?.options.isInferred === true;
+  const isWanted = declared !== undefined && isComplete && (isNamed || isInferred);
   const load = useRead(
     async (client) => (isWanted ? await readInitialValues(client, task, subject) : {}),
     isWanted ? [task, subject] : [undefined, undefined],
   );
 
-  const isOpenedForRecord = isWanted && !isPicked;
+  const isOpenedForRecord = isWanted && isNamed && !isPicked;
   return {
     entries: valueOfLoad(load) ?? {},
     isLoading: isOpenedForRecord && load.status === "loading",

@@ -1,8 +1,11 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 
-import { must } from "@touchmark/core";
+import { searchNames } from "@touchmark/api";
+import { idToText, must } from "@touchmark/core";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
-import type { Entries } from "@touchmark/tasks";
+import { bills, orders, purchaseOrders } from "@touchmark/state";
+import { type Entries, resolve, resolveVersion } from "@touchmark/tasks";
+import { DryRunStop } from "@touchmark/tasks/internal";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";
@@ -10,6 +13,7 @@ import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts";
 import { ProposalPrompt } from "../../src/domains/governance/proposal-prompt.tsx";
+import { recordHref } from "../../src/records/ids.ts";
 import { Navigation } from "../../src/shell/navigation.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";
@@ -144,6 +148,106 @@ test.each([
     else await new FormVariants(screen, screen.body.querySelector("dialog form"), ofOrder).submitAll();
     dialog?.dispatchEvent(new screen.window.Event("cancel"));
   }
+});
+
+/** Presses a button on a record's page. Returns the values of its form, which is absent if the button skips it. */
+async function openForm(screen: Screen, id: string, title: string) {
+  await screen.show(h(Pages, {}), recordHref(id));
+  const buttons = () => [...screen.body.querySelectorAll("button")];
+  buttons()
+    .find((it) => it.textContent === "More actions")
+    ?.click();
+  await screen.settle();
+  must(
+    buttons().find((it) => it.textContent === title),
+    title,
+  ).click();
+  await expect.poll(() => screen.body.querySelector("dialog") ?? screen.outcomes[0]).toBeDefined();
+  await screen.settle();
+
+  const form = screen.body.querySelector("dialog form");
+  const inputs = [...(form?.querySelectorAll("input") ?? [])];
+  return {
+    form,
+    values: inputs.map((it) => it.value).filter(Boolean),
+    async submit(changes: Readonly<Record<string, string>> = {}) {
+      for (const input of inputs.filter((it) => it.value in changes)) {
+        Object.assign(input, { value: changes[input.value] }).dispatchEvent(new screen.window.Event("input"));
+        await screen.settle();
+      }
+      form?.dispatchEvent(new screen.window.Event("submit"));
+      await screen.settle();
+      const outcome = await screen.outcomes.pop();
+      return outcome instanceof DryRunStop
+        ? outcome.ops
+        : (outcome ?? form?.querySelector("[role=alert]")?.textContent);
+    },
+  };
+}
+
+test("a purchase order's forms start from its lines, and change only what the user changes", async () => {
+  await devnet.run("part create CORD --unit m --as sue");
+  await devnet.run("production lot import CORD 100m --as sue");
+  await devnet.run("part share CORD --with mia --as sue");
+  const line = '--line "sue/CORD=40m at 0.125 by 14d" --vat 19%';
+  const purchase = `${(await devnet.json(`purchase create PO-9 --from sue ${line} --as mia`))["purchase"]}`;
+  await devnet.run("purchase confirm PO-9 --as sue");
+  await devnet.run("shipment despatch DN-9 --purchase PO-9 --part CORD=15m --as sue");
+  const { record } = await resolve(await devnet.actors.as("sue"), purchaseOrders, purchase);
+  const { quantity, dueAt, price } = must(record.lines[0], "a line");
+  const screen = await openAs("sue");
+
+  const change = await openForm(screen, purchase, "Propose a change");
+  expect(change.values.slice(1)).toEqual(["40", "m", "0.125", expect.stringMatching(/^\d{4}-\d\d-\d\d$/)]);
+  expect(await change.submit()).toContain("nothing to change");
+  expect(await change.submit({ 40: "80" })).toMatchObject([
+    { change: { lines: [{ quantity: 2 * quantity, dueAt, price }] } },
+  ]);
+
+  const despatch = await openForm(screen, purchase, "Despatch goods");
+  expect(despatch.values).toEqual([expect.stringContaining("CORD"), "25", "m"]);
+  expect(await devnet.run("purchase close PO-9 --dry-run --as mia")).toMatch(
+    /Still due\W+25\s?m of .*CORD.*In transit\W+15\s?m/s,
+  );
+});
+
+test("an order's proposal keeps the exact due date, and a bill keeps its other lines", async () => {
+  const client = await devnet.actors.as("mia");
+  const order = must(records.ordr, "an order");
+  const { terms } = (await resolve(client, orders, order)).record;
+  for (const number of ["FRAME", "GLUE --unit kg", "RIVET"])
+    await devnet.run(`part create ${number} --as mia`);
+  await devnet.run("part bill set FRAME RIVET=0.25 --optional GLUE=1.5g..2g --material steel=90g --as mia");
+  const part = (await resolveVersion(client, "FRAME")).id;
+  const { lines } = await client.require(bills, part);
+  const screen = await openAs("mia");
+
+  const proposal = await openForm(screen, order, "Propose a change");
+  expect(await proposal.submit({ "5.00": "6" })).toMatchObject([
+    { proposal: { terms: { unitPrice: 600, quantity: 4, dueAt: terms.dueAt } } },
+  ]);
+
+  const bill = await openForm(screen, idToText("vers", part), "Set the bill");
+  const steel = { ...lines[2], min: 95_000, max: 95_000 };
+  expect(await bill.submit({ 90: "95" })).toMatchObject([{ lines: [lines[0], lines[1], steel] }]);
+});
+
+test("the release of a batch skips its form, unless the batch has several lots in quarantine", async () => {
+  await devnet.run("part create SPRING --as mia");
+  const lot = `${(await devnet.json("production lot import SPRING 9 --number SP-1 --as mia"))["lot"]}`;
+  await devnet.run("production lot quarantine SP-1 --as mia");
+  const screen = await openAs("mia");
+
+  const whole = await openForm(screen, lot, "Release");
+  expect(whole.form).toBeNull();
+  expect(await whole.submit()).toMatchObject([{ kind: "lot.release" }]);
+
+  await devnet.run("production lot import SPRING 9 --number SP-2 --as mia");
+  await devnet.run("production lot quarantine SP-2 --quantity 2 --as mia");
+  await devnet.run("production lot quarantine SP-2 --as mia");
+  const { items } = await (await devnet.actors.as("mia")).api.call(searchNames, { kind: "lot", q: "SP-2" });
+  const split = await openForm(screen, must(items[0], "a lot").id, "Release");
+  expect(split.form?.textContent).toContain("Only this lot");
 });
 
 // This test is last, because it changes the records.

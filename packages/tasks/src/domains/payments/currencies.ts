@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { bytesToHex, DIGEST_BYTES, type Digest, Duration, hexToBytes, must, toDigest } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
+import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { participantName } from "../../records/names.ts";
 import { moneyLine } from "../../runtime/summary.ts";
@@ -90,6 +91,14 @@ export const setMinimumWithdrawal = task({
   summary: "Set the smallest amount that can be withdrawn, as the issuer",
   examples: ["5 EUR --as bank"],
   input: MONEY_FIELDS,
+  initial: {
+    from: "currency",
+    isEdit: true,
+    async read(client, code) {
+      const { minWithdrawal = 0 } = await client.require(currencies, code);
+      return minWithdrawal === 0 ? {} : { amount: await amountEntry(client, minWithdrawal, code) };
+    },
+  },
   execute: (_, input, run) => run.submitOnly(() => op("currency.setMinimum", input)),
   report: "Set the minimum withdrawal.",
 });

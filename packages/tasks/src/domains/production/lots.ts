@@ -461,6 +461,7 @@ export const releaseLot = task({
     "It covers all your quarantined lots of the batch. If only some have an unresolved warning, they stay in quarantine.",
   examples: ["LOT-2031 --as mia"],
   input: { lot: wholeBatchField(isQuarantined), isSingleLot: singleLotField },
+  needsForm: async (client, input) => (await heldLots(client, input, isQuarantined)).length > 1,
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
       const ids = await confirmRelease(client, await heldLots(client, input, isQuarantined));

@@ -352,7 +352,7 @@ export const acceptOrder = task({
       "The licence to use. Default: one of yours or, if the design allows it, a new one",
       async (context) =>
         (await context.client.require(orders, await context.valueOf(placedOrder))).terms.version,
-    ),
+    ).hiddenBy("order"),
   },
   async execute(client, input, run) {
     const { order: id } = input;

@@ -249,7 +249,7 @@ function NewOrder({ view, delivery }: ActionProps) {
   const warnings = [delivery?.price?.warning, delivery && shop.addressWarning(delivery.address)];
   const actions = (
     <>
-      <OrderTask view={view} task={acceptOrder} fixed={{ licence: [] }} variant="primary" />
+      <OrderTask view={view} task={acceptOrder} variant="primary" />
       <OrderTask view={view} task={rejectOrder} />
     </>
   );
