@@ -138,7 +138,7 @@ export interface TaskFieldsOptions {
 }
 
 export interface TaskFields {
-  /** Pass these to `performTask`. */
+  /** What the form shows. Pass these to `performTask`, through `changedEntries` if the task has initial values. */
   readonly entries: Entries;
   /** The initial values that the task has read from its record. */
   readonly current: RecordValues;

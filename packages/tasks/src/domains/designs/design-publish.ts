@@ -341,7 +341,7 @@ async function inheritedEntries(client: TaskClient, version: Id<"vers">) {
     policy,
     remix,
     remixBps: formatShare(remixBps),
-    remixFloor: await amountEntry(client, remixFloor, currency),
+    remixFloor: remixFloor === undefined ? undefined : await amountEntry(client, remixFloor, currency),
   };
 }
 

@@ -4,7 +4,7 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
-import { designVersions, type Job, jobs, kitSettings, kits } from "@touchmark/state";
+import { type Job, jobs, kitSettings, kits } from "@touchmark/state";
 import { task } from "../../declarations/task.ts";
 import { amountEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
@@ -149,8 +149,7 @@ export const repriceKit = task({
     from: "kit",
     isEdit: true,
     async read(client, id) {
-      const { fee, version } = await client.require(kits, id);
-      const { currency } = await client.require(designVersions, version);
+      const { fee, currency } = await client.require(kits, id);
       return { fee: await amountEntry(client, fee, currency) };
     },
   },

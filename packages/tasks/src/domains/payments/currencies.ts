@@ -95,8 +95,8 @@ export const setMinimumWithdrawal = task({
     from: "currency",
     isEdit: true,
     async read(client, code) {
-      const { minWithdrawal = 0 } = await client.require(currencies, code);
-      return minWithdrawal === 0 ? {} : { amount: await amountEntry(client, minWithdrawal, code) };
+      const { minWithdrawal } = await client.require(currencies, code);
+      return { amount: await amountEntry(client, minWithdrawal, code) };
     },
   },
   execute: (_, input, run) => run.submitOnly(() => op("currency.setMinimum", input)),
