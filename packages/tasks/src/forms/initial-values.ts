@@ -8,7 +8,7 @@ import type { AnyTask } from "../runtime/task-runner.ts";
 import { editorOf, joinRow, splitRow } from "./editors.ts";
 
 /** Undefined if the task declares no initial values. */
-export function initialValuesOf(task: AnyTask) {
+export function initialValuesOf(task: AnyTask): ReturnType<typeof declarationOf>["initial"] {
   return declarationOf(task).initial;
 }
 

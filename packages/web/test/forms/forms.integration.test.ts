@@ -213,13 +213,13 @@ test("a purchase order's forms start from its lines, and change only what the us
 
 test("an order's proposal keeps the exact due date, and a bill keeps its other lines", async () => {
   const client = await devnet.actors.as("mia");
-  const order = must(records.ordr, "an order");
+  const order = must(records["ordr"], "an order");
   const { terms } = (await resolve(client, orders, order)).record;
   for (const number of ["FRAME", "GLUE --unit kg", "RIVET"])
     await devnet.run(`part create ${number} --as mia`);
   await devnet.run("part bill set FRAME RIVET=0.25 --optional GLUE=1.5g..2g --material steel=90g --as mia");
   const part = (await resolveVersion(client, "FRAME")).id;
-  const { lines } = await client.require(bills, part);
+  const { lines } = must(await client.get(bills, part), "the bill");
   const screen = await openAs("mia");
 
   const proposal = await openForm(screen, order, "Propose a change");
