@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { actAs, goTo, visit } from "./support/browser.ts";
-import { amountsIn, button, fill, press, savedText, submitForm, upload } from "./support/controls.ts";
+import { amountsIn, button, fill, press, savedText, upload } from "./support/controls.ts";
 import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
 
 const PARTIES = join(import.meta.dirname, "../../../examples/integrations/invoices/parties.yaml");
@@ -37,7 +37,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
 
   const { free } = await balanceOf(financier);
   await actAs(page, "financier");
-  await submitForm(page, "Accept the offer");
+  await press(page, "Accept the offer");
   await actAs(page, "cy");
   const invoice = new URL(page.url()).pathname;
   await goTo(page, "/inbox");

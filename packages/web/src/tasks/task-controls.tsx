@@ -4,6 +4,7 @@ import { toJson } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import {
   type AnyTask,
+  applies,
   currencyOfRecord,
   type Entries,
   performTask,
@@ -12,7 +13,7 @@ import {
   type TaskResult,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { recordCaption } from "@touchmark/tasks/internal/forms";
+import { changedEntries, isFormNeeded, recordCaption } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
@@ -22,6 +23,7 @@ import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
+import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { useIsPermitted } from "./permission.ts";
 import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
@@ -78,14 +80,28 @@ export function TaskForm(
   const fields = useTaskFields(task, props);
   const start = useStartTask();
   const record = props.fixed?.[recordFieldOf(task)?.name ?? ""];
+
+  const { current } = fields;
+  // A dialog has opened before its fields, so the browser could not focus the first one.
+  useEffect(() => {
+    if (!current.isLoading) return undefined;
+    return () =>
+      document.querySelector("dialog[open]")?.querySelector<HTMLElement>("input, select, textarea")?.focus();
+  }, [current.isLoading]);
+
+  const submitLabel = onCancel ? "Continue" : task.title;
+  const submit = () =>
+    start(task, changedEntries(task, fields.entries, current.entries), {
+      ...props,
+      onError: fields.showError,
+    });
+
+  if (current.isLoading) return <Loading />;
   return (
-    <Form
-      submitLabel={onCancel ? "Continue" : task.title}
-      onCancel={onCancel}
-      onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
-    >
+    <Form submitLabel={submitLabel} onCancel={onCancel} onSubmit={submit}>
       {onCancel && typeof record === "string" && <FixedRecord id={record} task={task} />}
       {children}
+      {current.error !== undefined && <ErrorNotice error={current.error} />}
       {fields.renderRest()}
     </Form>
   );
@@ -112,6 +128,7 @@ export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | n
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [openName, setOpenName] = useState<string>();
+  const client = useClient();
   const start = useStartTask();
 
   const { fixed = {} } = props;
@@ -122,9 +139,19 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   // The dialog stays open if one of the page's own controls replaces the task.
   const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(
-    ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
+    ([name, it]) =>
+      isShown(first, name, fixed) && applies(first.input, name, fixed) && it.kind.control.kind !== "provided",
   );
-  const needsDialog = hasForm || note !== undefined || tasks.length > 1;
+  const hasOwnControls = note !== undefined || tasks.length > 1;
+  const isForOneRecord = props.perform === undefined;
+
+  const needsDialog = async (): Promise<boolean> => {
+    if (hasOwnControls) return true;
+    // If the record cannot be read, the task reports that after the form.
+    return hasForm && isForOneRecord ? await isFormNeeded(client, first, fixed).catch(() => true) : hasForm;
+  };
+  const begin = async () =>
+    (await needsDialog()) ? setOpenName(first.name) : await start(first, fixed, props);
 
   const close = () => setOpenName(undefined);
   const onDone = (report: TaskResult): void => {
@@ -135,7 +162,7 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   const options = tasks.map((it) => ({ value: it.name, label: it.title, hint: `${it.summary}.` }));
   return (
     <>
-      <Button {...props} onClick={() => (needsDialog ? setOpenName(first.name) : start(first, fixed, props))}>
+      <Button {...props} onClick={begin}>
         {children ?? first.title}
       </Button>
       {open && (

@@ -546,6 +546,7 @@ export const releaseLot = task({
     "It covers all your quarantined lots of the batch. If only some have an unresolved warning, they stay in quarantine. Goods that a receipt reported missing are never released.",
   examples: ["LOT-2031 --as mia"],
   input: { lot: wholeBatchField(isReleasable), isSingleLot: singleLotField },
+  needsForm: async (client, input) => (await heldLots(client, input, isReleasable)).length > 1,
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
       const held = await heldLots(client, input, isReleasable);
