@@ -195,9 +195,9 @@ test("a purchase order's forms start from its lines, and change only what the us
   await devnet.run("production lot import CORD 100m --as sue");
   await devnet.run("part share CORD --with mia --as sue");
   const line = '--line "sue/CORD=40m at 0.125 by 14d" --vat 19%';
-  const purchase = `${(await devnet.json(`purchase create PO-9 --from sue ${line} --as mia`))["purchase"]}`;
-  await devnet.run("purchase confirm PO-9 --as sue");
-  await devnet.run("shipment despatch DN-9 --purchase PO-9 --part CORD=15m --as sue");
+  const purchase = `${(await devnet.json(`purchase create PO-CORD --from sue ${line} --as mia`))["purchase"]}`;
+  await devnet.run("purchase confirm PO-CORD --as sue");
+  await devnet.run("shipment despatch DN-9 --purchase PO-CORD --part CORD=15m --as sue");
   const { record } = await resolve(await devnet.actors.as("sue"), purchaseOrders, purchase);
   const { quantity, dueAt, price } = must(record.lines[0], "a line");
   const screen = await openAs("sue");
@@ -211,7 +211,7 @@ test("a purchase order's forms start from its lines, and change only what the us
 
   const despatch = await openForm(screen, purchase, "Despatch goods");
   expect(despatch.values).toEqual([expect.stringContaining("CORD"), "25", "m"]);
-  expect(await devnet.run("purchase close PO-9 --dry-run --as mia")).toMatch(
+  expect(await devnet.run("purchase close PO-CORD --dry-run --as mia")).toMatch(
     /Still due\W+25\s?m of .*CORD.*In transit\W+15\s?m/s,
   );
 });

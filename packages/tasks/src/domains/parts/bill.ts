@@ -6,7 +6,6 @@ import {
   baseUnitsOf,
   displayUnitOf,
   formatDecimal,
-  formatMeasurement,
   formatQuantity,
   measurementIn,
   parseMeasurement,

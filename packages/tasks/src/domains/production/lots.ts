@@ -1,6 +1,5 @@
 /** Lots of material. */
 
-import { isAllMissing } from "./lists.ts";
 import { InputError, op } from "@touchmark/client";
 import {
   entityOfId,
@@ -55,6 +54,7 @@ import type { SummaryLine } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { submitWithDocument, textDocument } from "../../shared/files/documents.ts";
 import { fileOutput } from "../../shared/files/notes.ts";
+import { isAllMissing } from "./lists.ts";
 import { isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {
@@ -370,7 +370,7 @@ async function resolveMissing(
     const portion = portions.find((it) => equalBytes(it.lot, lot.id));
     if (portion === undefined) continue;
     const { unit, unaccounted = 0 } = lot.record;
-    const value = `${formatMeasurement(portion.quantity, unit)} of ${formatMeasurement(unaccounted, unit)} unaccounted for`;
+    const value = `${formatQuantity(portion.quantity, unit)} of ${formatQuantity(unaccounted, unit)} unaccounted for`;
     lines.push({ label: await lotLabel(client, lot.id, lot.record), value });
     ops.push(...operationsOf(lot, portion));
   }

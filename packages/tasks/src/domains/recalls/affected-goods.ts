@@ -45,7 +45,7 @@ import {
   findNamesakes,
   readSupplyChain,
   type SupplyChain,
-} from "../production/supply-chain.ts";
+} from "../production/tracing/supply-chain.ts";
 import { singleLotField } from "../production/whole-batch.ts";
 import { withoutProof } from "./proven-contents.ts";
 import {

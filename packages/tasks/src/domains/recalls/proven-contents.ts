@@ -12,7 +12,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
-import type { SupplyChain } from "../production/supply-chain.ts";
+import type { SupplyChain } from "../production/tracing/supply-chain.ts";
 
 const PARALLEL_READS = 8;
 

@@ -38,7 +38,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { unlessUnreadable } from "../../runtime/refusals.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { documentDigest } from "../../shared/files/documents.ts";
-import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
+import { batchNumbersOf, isProducerOf } from "../production/tracing/trace.ts";
 import { findBatchScope, reportedBatchesOf, singleLotField } from "../production/whole-batch.ts";
 import { OWN_STOCK_NOTE, quarantineOwnStock, quarantineReport } from "./quarantine.ts";
 

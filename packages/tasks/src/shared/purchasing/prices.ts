@@ -4,6 +4,7 @@ import { formatShare } from "@touchmark/client/files";
 import {
   baseUnitsOf,
   type CurrencyFormat,
+  formatDecimal,
   formatMoney,
   formatQuantity,
   formatUnit,

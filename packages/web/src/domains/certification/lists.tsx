@@ -17,7 +17,6 @@ import { recordKindOf } from "../../records/record-kind.ts";
 import { useRecordName } from "../../records/record-link.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
-import { dateOf } from "../../ui/notation.ts";
 import { TwoLines } from "../../ui/tables/table.tsx";
 import { capitalize } from "../../ui/text.ts";
 

@@ -5,7 +5,7 @@ import { useRef } from "preact/hooks";
 import { useSlot } from "../../declarations/slot.ts";
 import { valueOfLoad } from "../../network/use-load.ts";
 import { useCached } from "../../records/cache.ts";
-import { BlobImage, catalogueEntry, DesignImage } from "../../records/design-image.tsx";
+import { BlobImage, catalogueEntry, DesignImage } from "../../records/designs/design-image.tsx";
 import { ParticipantLink } from "../../records/links.tsx";
 import { WarningBadges } from "../../records/warnings.tsx";
 import { Loaded } from "../../ui/states.tsx";

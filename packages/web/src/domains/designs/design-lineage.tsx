@@ -4,7 +4,7 @@ import { findRemixes } from "@touchmark/tasks/internal/designs";
 import { GitFork } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { Read } from "../../account/reads.tsx";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { DesignLink, ParticipantLink } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { ButtonLink } from "../../ui/button.tsx";

@@ -17,7 +17,7 @@ import { readModelInWorker } from "../../models/examine-model.ts";
 import { valueOfLoad } from "../../network/use-load.ts";
 import { factsOf } from "../../reads/read-view.tsx";
 import { Confidential } from "../../records/confidential.tsx";
-import { AttachedImage, DesignImage } from "../../records/design-image.tsx";
+import { AttachedImage, DesignImage } from "../../records/designs/design-image.tsx";
 import { parseId } from "../../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../../records/links.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";

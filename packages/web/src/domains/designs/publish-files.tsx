@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 import { isEnabled } from "../../declarations/registry.ts";
 import { readModelInWorker, useModel } from "../../models/examine-model.ts";
 import { useLoad, valueOfLoad } from "../../network/use-load.ts";
-import { BlobImage } from "../../records/design-image.tsx";
+import { BlobImage } from "../../records/designs/design-image.tsx";
 import { fileInputOf } from "../../records/file-input.ts";
 import { Card } from "../../ui/card.tsx";
 import { DropZone } from "../../ui/forms/drop-zone.tsx";

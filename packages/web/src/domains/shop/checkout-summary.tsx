@@ -2,7 +2,7 @@ import { idToText } from "@touchmark/core";
 import { type MakerQuote, priceLines } from "@touchmark/tasks/internal/shop";
 import { FileBox } from "lucide-preact";
 import type { Checkout } from "../../account/database.ts";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { ParticipantName } from "../../records/links.tsx";
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";

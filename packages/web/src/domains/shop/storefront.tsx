@@ -7,7 +7,7 @@ import type { Market } from "@touchmark/tasks/internal/shop/market";
 import { Upload } from "lucide-preact";
 import { useRead } from "../../account/reads.tsx";
 import { type Load, valueOfLoad } from "../../network/use-load.ts";
-import { catalogueEntry } from "../../records/design-image.tsx";
+import { catalogueEntry } from "../../records/designs/design-image.tsx";
 import { Money } from "../../records/money.tsx";
 import { ButtonLink } from "../../ui/button.tsx";
 import { LoadingText } from "../../ui/states.tsx";

@@ -1,5 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { DesignTitle } from "../../records/links.tsx";
 import { WarningBadges } from "../../records/warnings.tsx";
 import "../../records/trade.css";

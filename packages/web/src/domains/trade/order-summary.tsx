@@ -7,7 +7,7 @@ import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks
 import { useRef } from "preact/hooks";
 import { useClient } from "../../account/account.ts";
 import { useLoad, valueOfLoad } from "../../network/use-load.ts";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { ParticipantName } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../../records/payouts.tsx";

@@ -7,7 +7,7 @@ import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
 import type { Describe } from "../../declarations/record-view.ts";
 import { recordView } from "../../reads/read-view.tsx";
-import { DesignLine } from "../../records/design-image.tsx";
+import { DesignLine } from "../../records/designs/design-image.tsx";
 import { ParticipantName } from "../../records/links.tsx";
 import { AmountRow, Notes, PayoutRows } from "../../records/payouts.tsx";
 import { StaffActions } from "../../records/staff-actions.tsx";

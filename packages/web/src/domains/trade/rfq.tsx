@@ -1,7 +1,7 @@
 import { showRfq } from "@touchmark/tasks/trade";
 import type { Describe } from "../../declarations/record-view.ts";
 import { recordView } from "../../reads/read-view.tsx";
-import { DesignLine } from "../../records/design-image.tsx";
+import { DesignLine } from "../../records/designs/design-image.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 import { RfqBids } from "./rfq-bids.tsx";

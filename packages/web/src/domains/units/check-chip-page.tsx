@@ -14,7 +14,7 @@ import { openPage } from "../../network/address.ts";
 import { isDevnet } from "../../network/devnet.ts";
 import { saveOwnScan } from "../../network/own-scan.ts";
 import { tapInAddress } from "../../network/tap-address.ts";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { parseId } from "../../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { PassportAnchor, usePassportHref } from "../../records/passport-link.tsx";

@@ -8,7 +8,7 @@ import { Nfc } from "lucide-preact";
 import type { Me } from "../../account/account.ts";
 import { Read } from "../../account/reads.tsx";
 import { valueOfLoad } from "../../network/use-load.ts";
-import { DesignImage } from "../../records/design-image.tsx";
+import { DesignImage } from "../../records/designs/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { isMe } from "../../records/own-records.tsx";

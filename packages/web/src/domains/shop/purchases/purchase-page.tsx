@@ -20,7 +20,7 @@ import { useLiveRead, useRead } from "../../../account/reads.tsx";
 import type { RecordView } from "../../../declarations/record-view.ts";
 import { valueOfLoad } from "../../../network/use-load.ts";
 import { countryName } from "../../../records/countries.ts";
-import { DesignImage } from "../../../records/design-image.tsx";
+import { DesignImage } from "../../../records/designs/design-image.tsx";
 import { DocumentButton } from "../../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../../records/links.tsx";
 import { PassportAnchor } from "../../../records/passport-link.tsx";

@@ -25,16 +25,16 @@ import {
   shipments,
   unitOfPiece,
 } from "@touchmark/state";
-import { provenBatchesOf } from "../../records/batch-identity.ts";
-import { candidates, preferUnreversed } from "../../records/names.ts";
-import { findOutsideDelivery, resolveBatchLabel, resolveUnit } from "../../records/production-names.ts";
-import { findRelated } from "../../records/related.ts";
-import { findSerial, findSerials } from "../../records/serial-lookup.ts";
-import { readWarnings } from "../../records/warnings.ts";
-import type { TaskClient } from "../../runtime/client.ts";
-import { PartnerList } from "../../shared/files/partner-list.ts";
-import { positionsOf } from "./pieces.ts";
-import { type BatchScope, findBatchScope, reportedBatchesOf } from "./whole-batch.ts";
+import { provenBatchesOf } from "../../../records/batch-identity.ts";
+import { candidates, preferUnreversed } from "../../../records/names.ts";
+import { findOutsideDelivery, resolveBatchLabel, resolveUnit } from "../../../records/production-names.ts";
+import { findRelated } from "../../../records/related.ts";
+import { findSerial, findSerials } from "../../../records/serial-lookup.ts";
+import { readWarnings } from "../../../records/warnings.ts";
+import type { TaskClient } from "../../../runtime/client.ts";
+import { PartnerList } from "../../../shared/files/partner-list.ts";
+import { positionsOf } from "../pieces.ts";
+import { type BatchScope, findBatchScope, reportedBatchesOf } from "../whole-batch.ts";
 
 export const TRACE_EDGES_DEFAULT = 1_000;
 

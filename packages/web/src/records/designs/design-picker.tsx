@@ -1,13 +1,13 @@
 import { findVersions } from "@touchmark/tasks/internal/views";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useRead } from "../account/reads.tsx";
-import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { useRead } from "../../account/reads.tsx";
+import { Card } from "../../ui/card.tsx";
+import { TextField } from "../../ui/forms/fields.tsx";
+import { Empty, Loaded } from "../../ui/states.tsx";
+import { parseId } from "../ids.ts";
+import { DesignTitle } from "../links.tsx";
 import { DesignImage } from "./design-image.tsx";
-import { parseId } from "./ids.ts";
-import { DesignTitle } from "./links.tsx";
 
 const RESULTS_MAX = 8;
 

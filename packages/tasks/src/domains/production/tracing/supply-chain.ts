@@ -3,11 +3,12 @@ import type { TraceDirection, TraceEdge, TraceNode, Warning } from "@touchmark/a
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { quantityText } from "@touchmark/client/text";
 import { type Id, type IdKind, idFromText, idToText, isRejection, must } from "@touchmark/core";
-import { readerOf } from "../../declarations/read-fields.ts";
-import { versionTitle } from "../../records/design-metadata.ts";
-import { participantName } from "../../records/names.ts";
-import { batchesOf } from "../../runtime/batches.ts";
-import type { TaskClient } from "../../runtime/client.ts";
+import { readerOf } from "../../../declarations/read-fields.ts";
+import { versionTitle } from "../../../records/design-metadata.ts";
+import { participantName } from "../../../records/names.ts";
+import { batchesOf } from "../../../runtime/batches.ts";
+import type { TaskClient } from "../../../runtime/client.ts";
+import { readBatches } from "../whole-batch.ts";
 import {
   findBatches,
   type Trace,
@@ -16,7 +17,6 @@ import {
   traceRecords,
   withoutImplicitJobs,
 } from "./trace.ts";
-import { readBatches } from "./whole-batch.ts";
 
 /** The movements that are read in each direction. */
 export const CHAIN_MOVEMENTS = { default: 2_000, max: 20_000 } as const;

@@ -11,10 +11,10 @@ import {
 } from "@touchmark/tasks/internal";
 import { Box } from "lucide-preact";
 import { useContext, useEffect, useState } from "preact/hooks";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { cached, useCached } from "./cache.ts";
-import { DesignLink } from "./links.tsx";
-import { inColour, PreviewColour } from "./preview-colour.ts";
+import { useLoad, valueOfLoad } from "../../network/use-load.ts";
+import { cached, useCached } from "../cache.ts";
+import { DesignLink } from "../links.tsx";
+import { inColour, PreviewColour } from "../preview-colour.ts";
 import "./design-image.css";
 
 /** Each image fills the width of its parent, at a ratio of 4:3. */
