@@ -3,7 +3,7 @@
  * write-off takes the goods at hand first, and the missing ones only after those.
  */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatMeasurement, formatQuantity } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
 import { type Lot, type LotQuantity, lots, type Op } from "@touchmark/state";
 import { unlessUnindexed } from "../../declarations/read-fields.ts";
@@ -78,7 +78,7 @@ export function requireNothingMissing({ id, record }: OwnLot): void {
   if (record.unaccounted === undefined) return;
 
   const lot = idToText("lot", id);
-  const problem = `${formatMeasurement(record.unaccounted, record.unit)} of this lot are unaccounted for`;
+  const problem = `${formatQuantity(record.unaccounted, record.unit)} of this lot are unaccounted for`;
   if (isAllMissing(record)) {
     const advice = "If the goods have turned up, record them as found. Otherwise write them off.";
     const fix = suggest("production.lot.quarantine", lot, { isFound: "true" });
