@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
 import { loadAllTasks } from "../../../test/support/all-tasks.ts";
+import { restrictFile } from "../src/domains/files/index.ts";
 import { changeStaff } from "../src/domains/identity/index.ts";
 import { correctPart } from "../src/domains/parts/index.ts";
 import { changePurchase, despatchShipment } from "../src/domains/purchasing/index.ts";
-import { changedEntries, initialValuesOf } from "../src/forms/internal.ts";
+import { applicableValues, changedEntries, initialValuesOf, outdatedFields } from "../src/forms/internal.ts";
+import type { Entries } from "../src/runtime/input.ts";
 import { type AnyTask, recordFieldOf } from "../src/runtime/task-runner.ts";
 
 const tasks = await loadAllTasks();
@@ -65,10 +67,78 @@ test("a changed row loses its unchanged price and date, and a new row keeps them
   });
 });
 
-test("unchanged open lines are left out, so that a despatch can name specific lots", () => {
+test("a removed row cancels its line", () => {
+  const initial = { lines: ["A=5pcs at 0.10", "line 2=2kg at 3.00"] };
+  expect(changedEntries(changePurchase, { lines: ["A=5pcs at 0.10"] }, initial)).toEqual({
+    lines: ["line 2=0", "A=5pcs"],
+  });
+});
+
+test("a VAT rate applies to the unchanged prices", () => {
+  const initial = { lines: ["A=5pcs at 0.10 by 2020-01-31"] };
+  expect(changedEntries(changePurchase, { ...initial, vat: "19%" }, initial)).toEqual({
+    lines: ["A=5pcs at 0.10"],
+    vat: ["19%"],
+  });
+});
+
+test("an edit refuses an emptied value that its task would keep", () => {
+  expect(() => changedEntries(changeStaff, { limit: "" }, { limit: "5.00" })).toThrow(
+    expect.objectContaining({ field: "limit", advice: "Enter 0 to allow nothing." }),
+  );
+  expect(() => changedEntries(changePurchase, { lines: ["A=5pcs"] }, { lines: ["A=5pcs at 0.10"] })).toThrow(
+    '"Unit price" cannot be removed',
+  );
+  expect(() => changedEntries(correctPart, { unit: "" }, { unit: "kg" })).toThrow('"Unit" cannot be removed');
+  expect(changedEntries(correctPart, { isDivisible: [] }, { isDivisible: "true" })).toEqual({
+    isDivisible: [],
+  });
+});
+
+test("an administrator's bounds end with the role, and one restriction replaces another", () => {
+  const initial = { roles: ["administrator", "buyer"], people: "3" };
+  expect(applicableValues(changeStaff, initial, {})).toEqual(initial);
+  expect(applicableValues(changeStaff, initial, { roles: ["buyer"] })).toEqual({ roles: initial.roles });
+
+  expect(applicableValues(restrictFile, { makers: "S" }, { makers: "T" })).toEqual({ makers: "S" });
+  for (const entered of [{ machines: "T" }, { makers: "", machines: "T" }, { none: "true" }]) {
+    expect(applicableValues(restrictFile, { makers: "S" }, entered)).toEqual({});
+  }
+});
+
+test("a despatch sends the open parts that it shows", () => {
   const initial = { parts: ["A=5pcs"] };
-  const entries = { ...initial, lots: ["B200"] };
-  expect(changedEntries(despatchShipment, entries, initial)).toEqual({ parts: [], lots: ["B200"] });
+  expect(applicableValues(despatchShipment, initial, { lots: [""] })).toEqual(initial);
+  expect(changedEntries(despatchShipment, initial, initial)).toEqual(initial);
+});
+
+test.each(["lots", "serials", "units"])("a despatch's %s replace its open parts, even if edited", (name) => {
+  const [initial, edited] = [{ parts: ["A=5pcs"] }, { parts: ["A=4pcs"] }];
+  const specific = { [name]: ["B200"] };
+  expect(applicableValues(despatchShipment, initial, specific)).toEqual({});
+  expect(outdatedFields(despatchShipment, initial, edited, { ...edited, ...specific })).toEqual(["parts"]);
+
+  // Parts that the user adds afterwards stay.
+  const both = { ...edited, ...specific };
+  expect(outdatedFields(despatchShipment, initial, both, { ...both, [name]: ["B201"] })).toEqual([]);
+});
+
+test("another record discards the edits of the prefilled fields only", () => {
+  const initial = { parts: ["A=5pcs"] };
+  const before = { reference: "DN-1", purchase: "PO-A", parts: ["A=4pcs"] };
+  const outdatedBy = (change: Entries) =>
+    outdatedFields(despatchShipment, initial, before, { ...before, ...change });
+  expect(outdatedBy({ purchase: "PO-B" })).toEqual(["parts"]);
+  expect(outdatedBy({ purchase: ["PO-A"], reference: "DN-2" })).toEqual([]);
+});
+
+test("another currency applies to the unchanged amounts", () => {
+  const initial = { limit: "500.00", currency: "EUR", period: "30d" };
+  expect(changedEntries(changeStaff, { ...initial, currency: "USD" }, initial)).toEqual({
+    limit: ["500.00"],
+    currency: ["USD"],
+    period: [],
+  });
 });
 
 test("a changed amount keeps its unchanged currency, and an unchanged end date is left out", () => {

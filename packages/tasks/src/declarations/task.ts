@@ -5,7 +5,7 @@
 import { must } from "@touchmark/core";
 import { guardGoods } from "../records/used-goods.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Field, Fields, Values } from "../runtime/field.ts";
+import type { Entry, Field, Fields, Values } from "../runtime/field.ts";
 import { TaskInput } from "../runtime/input.ts";
 import { type AnyTask, runTask, type Steps, type Task, type TaskReport } from "../runtime/task-runner.ts";
 import type { Outputs } from "./output.ts";
@@ -29,6 +29,16 @@ interface InitialValues<F, From extends FieldName<F>> {
   readonly isEdit?: boolean;
   /** The task replaces these fields as a whole, so the form sends all of them if one has changed. */
   readonly together?: readonly NoInfer<FieldName<F>>[];
+  /** The task has another default for these fields, so the form sends them even if they are unchanged. */
+  readonly alwaysSent?: readonly NoInfer<FieldName<F>>[];
+  /** Like a currency, these fields change the meaning of the amounts, so the form then sends those too. */
+  readonly priceTerms?: readonly NoInfer<FieldName<F>>[];
+  /** What to do instead of emptying a field whose value the task would keep. */
+  readonly removalAdvice?: NoInfer<{ readonly [Name in keyof F]?: string }>;
+  /** The entry that tells the task to remove the row with this first cell. */
+  removedRow?(firstCell: string): string;
+  /** The fields whose initial values do not apply to these entries. The form empties them. */
+  omitted?(entriesOf: (name: NoInfer<FieldName<F>>) => readonly Entry[]): readonly NoInfer<FieldName<F>>[];
   /** The text of each field. An optional field must have this same value if it is left out. */
   read(
     client: TaskClient,

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { declarationOf } from "../declarations/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { AnyField, Entry } from "../runtime/field.ts";
+import type { AnyField, Entry, RowEditor } from "../runtime/field.ts";
 import { type Entries, entriesOf, readEntries, TaskInput } from "../runtime/input.ts";
 import type { AnyTask } from "../runtime/task-runner.ts";
 import { editorOf, joinRow, splitRow } from "./editors.ts";
@@ -34,27 +34,79 @@ export async function isFormNeeded(client: TaskClient, task: AnyTask, fixed: Ent
   return (await needsForm?.(client, await readEntries(client, input, fixed))) ?? true;
 }
 
-/** Rows with the same first cell are the same row. */
-function withoutUnchangedCells(
-  field: AnyField,
-  rows: readonly Entry[],
-  initial: readonly Entry[],
-): readonly Entry[] {
-  const editor = editorOf(field);
-  if (editor.kind !== "row") return rows;
+/** The record's values, without those that the form's other entries rule out. */
+export function applicableValues(task: AnyTask, initial: Entries, entered: Entries): Entries {
+  const shown = { ...initial, ...entered };
+  const omitted = initialValuesOf(task)?.omitted?.((name) => entriesOf(shown, name)) ?? [];
+  return Object.fromEntries(Object.entries(initial).filter(([name]) => !omitted.includes(name)));
+}
 
-  const { columns } = editor;
-  const initialRows = initial.filter((it) => typeof it === "string").map((it) => splitRow(columns, it));
-  return rows.map((row) => {
-    if (typeof row !== "string") return row;
-    const cells = splitRow(columns, row);
+/** The fields whose initial values stop applying when the entries change. The form discards their edits too. */
+export function outdatedFields(
+  task: AnyTask,
+  initial: Entries,
+  before: Entries,
+  after: Entries,
+): readonly string[] {
+  const from = initialValuesOf(task)?.from;
+  const isOtherRecord = from !== undefined && differs(from, before, after);
+  const remaining = isOtherRecord ? {} : applicableValues(task, initial, after);
+  return Object.keys(applicableValues(task, initial, before)).filter((it) => !(it in remaining));
+}
+
+function differs(name: string, a: Entries, b: Entries): boolean {
+  const first = entriesOf(a, name);
+  const second = entriesOf(b, name);
+  return first.length !== second.length || first.some((it, at) => it !== second[at]);
+}
+
+function removalError(task: AnyTask, name: string, label: string): InputError {
+  const advice = initialValuesOf(task)?.removalAdvice?.[name] ?? "Enter the current value or a new one.";
+  const error = new InputError(`"${label}" cannot be removed by leaving it empty`, advice);
+  error.field = name;
+  return error;
+}
+
+interface FormChange {
+  readonly entries: Entries;
+  readonly initial: Entries;
+  /** The currency or another term of the prices has changed, so no amount is the same as before. */
+  readonly isRepriced: boolean;
+}
+
+/** The rows of an edit, without their unchanged optional cells. Rows with the same first cell are the same row. */
+function changedRows(
+  task: AnyTask,
+  name: string,
+  { columns }: RowEditor,
+  { entries, initial, isRepriced }: FormChange,
+): readonly Entry[] {
+  const rowsOf = (source: Entries) =>
+    entriesOf(source, name)
+      .filter((it) => typeof it === "string")
+      .map((it) => splitRow(columns, it));
+  const rows = rowsOf(entries);
+  const initialRows = rowsOf(initial);
+
+  const changed = rows.map((cells) => {
     const before = initialRows.find(([first]) => first === cells[0]);
-    const isKept = (at: number) => columns[at]?.isOptional === true && cells[at] === before?.[at];
-    return joinRow(
-      columns,
-      cells.map((cell, at) => (isKept(at) ? "" : cell)),
-    );
+    const sent = columns.map(({ label, editor, isOptional }, at) => {
+      const cell = cells[at] ?? "";
+      if (isOptional !== true) return cell;
+
+      const isPrice = editor.kind === "money";
+      if (isPrice && cell === "" && before?.[at]) throw removalError(task, name, label);
+      const isKept = cell === before?.[at] && !(isPrice && isRepriced);
+      return isKept ? "" : cell;
+    });
+    return joinRow(columns, sent);
   });
+
+  const removed = initialRows
+    .filter(([first]) => !rows.some((it) => it[0] === first))
+    .flatMap(([first = ""]) => initialValuesOf(task)?.removedRow?.(first) ?? []);
+  // The removals come first, because a row may name the same record in another way.
+  return [...removed, ...changed];
 }
 
 /**
@@ -62,12 +114,9 @@ function withoutUnchangedCells(
  * uses the record's exact and current value instead of a rounded or outdated copy.
  */
 export function changedEntries(task: AnyTask, entries: Entries, initial: Entries): Entries {
-  const { from, isEdit = false, together = [] } = initialValuesOf(task) ?? {};
-  const isChanged = (name: string): boolean => {
-    const now = entriesOf(entries, name);
-    const before = entriesOf(initial, name);
-    return now.length !== before.length || now.some((it, at) => it !== before[at]);
-  };
+  const declared = initialValuesOf(task);
+  const { from, isEdit = false, together = [], alwaysSent = [], priceTerms = [] } = declared ?? {};
+  const isChanged = (name: string) => differs(name, entries, initial);
 
   const hasRecord = Object.keys(initial).length > 0;
   const hasChange = Object.keys(entries).some((it) => it !== from && isChanged(it));
@@ -75,16 +124,30 @@ export function changedEntries(task: AnyTask, entries: Entries, initial: Entries
     throw new InputError("there is nothing to change", "Change at least one value.");
   }
 
+  const fields = Object.entries(task.input).filter(([name]) => name in entries);
+  const isRepriced = fields.some(
+    ([name, { kind }]) => (kind.control.kind === "currency" || priceTerms.includes(name)) && isChanged(name),
+  );
+
   const toSend = (name: string, field: AnyField): readonly Entry[] => {
     const entered = entriesOf(entries, name);
+    const { kind } = field.kind.control;
+    // A changed amount needs its currency.
+    if (kind === "currency" || alwaysSent.includes(name)) return entered;
+
+    const { label, isRequired } = field.options;
+    const isRemovable = together.includes(name) && declared?.removalAdvice?.[name] === undefined;
+    const isEmptied = entered.length === 0 && isChanged(name);
+    if (isEdit && isEmptied && !isRequired && !isRemovable) throw removalError(task, name, label);
     if (together.includes(name)) return together.some(isChanged) ? entered : [];
 
-    // A changed amount needs its currency.
-    const isNeeded = field.options.isRequired || field.kind.control.kind === "currency";
+    const isNeeded = isRequired || (isRepriced && kind === "money");
     if (!isNeeded && !isChanged(name)) return [];
-    return isEdit ? withoutUnchangedCells(field, entered, entriesOf(initial, name)) : entered;
+    const editor = editorOf(field);
+    return isEdit && editor.kind === "row"
+      ? changedRows(task, name, editor, { entries, initial, isRepriced })
+      : entered;
   };
 
-  const fields = Object.entries(task.input).filter(([name]) => name in entries);
   return Object.fromEntries(fields.map(([name, field]) => [name, toSend(name, field)]));
 }

@@ -90,11 +90,14 @@ export function TaskForm(
   }, [current.isLoading]);
 
   const submitLabel = onCancel ? "Continue" : task.title;
-  const submit = () =>
-    start(task, changedEntries(task, fields.entries, current.entries), {
-      ...props,
-      onError: fields.showError,
-    });
+  const submit = async (): Promise<void> => {
+    try {
+      const entries = changedEntries(task, fields.entries, current.entries);
+      await start(task, entries, { ...props, onError: fields.showError });
+    } catch (error) {
+      if (!fields.showError(error)) throw error;
+    }
+  };
 
   if (current.isLoading) return <Loading />;
   return (

@@ -12,11 +12,13 @@ import {
   recordFieldOf,
 } from "@touchmark/tasks/internal";
 import {
+  applicableValues,
   type Editor,
   editorOf,
   type FieldError,
   fieldErrorOf,
   formHint,
+  outdatedFields,
 } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
@@ -165,17 +167,25 @@ export function useTaskFields(
 ): TaskFields {
   const [proposed] = useState(initial);
   const [entered, setEntered] = useState<Entries>({});
-  const current = useInitialValues(task, { ...proposed, ...fixed }, entered);
+  const record = useInitialValues(task, { ...proposed, ...fixed }, entered);
   const [error, setError] = useState<FieldError>();
   useEffect(() => error && focusError(), [error]);
 
   const showsErrors = new Set<string>();
-  const all = { ...current.entries, ...proposed, ...entered, ...fixed };
+  const given = { ...proposed, ...entered, ...fixed };
+  // A page hides a field by fixing it as empty, which is not a request to remove its value.
+  const prefilled = Object.fromEntries(Object.entries(record.entries).filter(([name]) => !(name in fixed)));
+  const current = { ...record, entries: applicableValues(task, prefilled, given) };
+  const all = { ...current.entries, ...given };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
   const listOf = (name: string): readonly Entry[] => [all[name] ?? []].flat();
 
   const set: TaskFields["set"] = (name, value) => {
-    setEntered((before) => ({ ...before, [name]: value }));
+    const outdated = outdatedFields(task, prefilled, given, { ...given, [name]: value });
+    setEntered((before) => {
+      const kept = Object.entries(before).filter(([it]) => !outdated.includes(it));
+      return { ...Object.fromEntries(kept), [name]: value };
+    });
     setError(undefined);
   };
 

@@ -165,6 +165,14 @@ export const restrictFile = task({
   initial: {
     from: "file",
     isEdit: true,
+    removalAdvice: { makers: 'Choose "No restriction".', machines: 'Choose "No restriction".' },
+    omitted(entriesOf) {
+      const hasMakers = entriesOf("makers").length > 0;
+      const hasMachines = entriesOf("machines").length > 0;
+      if (entriesOf("none").length > 0 || (hasMakers && hasMachines)) return ["makers", "machines"];
+      if (hasMakers) return ["machines"];
+      return hasMachines ? ["makers"] : [];
+    },
     async read(client, id) {
       const { restriction } = await accessTermsOf(client, id);
       if (restriction === undefined) return {};

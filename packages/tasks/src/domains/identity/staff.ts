@@ -338,6 +338,13 @@ export const changeStaff = task({
   initial: {
     from: "member",
     isEdit: true,
+    removalAdvice: {
+      limit: "Enter 0 to allow nothing.",
+      cap: "Enter 0 to allow nothing.",
+      roles: "Choose at least one, or remove the person from your staff.",
+    },
+    omitted: (entriesOf) =>
+      entriesOf("roles").includes("administrator") ? [] : ["mayGrant", "people", "cap"],
     async read(client, member) {
       const appointment = await staffMember(client, await client.me(), member);
       if (appointment === undefined) return {};

@@ -158,6 +158,7 @@ export const correctPart = task({
     from: "part",
     isEdit: true,
     together: ["unit", "isDivisible"],
+    removalAdvice: { unit: "Every part needs a unit, such as pcs." },
     async read(client, id) {
       const part = await requirePart(client, id);
       const unit = formatUnit(part.unit);

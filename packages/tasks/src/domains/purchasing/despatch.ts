@@ -337,6 +337,11 @@ export const despatchShipment = task({
   inbox: ["purchase.despatch"],
   initial: {
     from: "purchase",
+    alwaysSent: ["parts"],
+    omitted(entriesOf) {
+      const specificGoods = [...entriesOf("lots"), ...entriesOf("serials"), ...entriesOf("units")];
+      return specificGoods.length > 0 ? ["parts"] : [];
+    },
     read: async (client, id) => ({
       parts: await openPartEntries(client, await client.require(purchaseOrders, id)),
     }),

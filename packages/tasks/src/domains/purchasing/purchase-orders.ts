@@ -293,6 +293,8 @@ export const changePurchase = task({
   initial: {
     from: "purchase",
     isEdit: true,
+    priceTerms: ["vat"],
+    removedRow: (part) => `${part}=0`,
     read: async (client, id) => ({
       lines: await lineEntries(client, await client.require(purchaseOrders, id)),
     }),
