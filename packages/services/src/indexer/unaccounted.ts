@@ -3,10 +3,12 @@
  * together with any damaged or rejected goods. Every report takes the missing quantity from here.
  */
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
-import { type Lot, lots, receiptAdjustments, type StateView, shipments } from "@touchmark/state";
-import { queryEach, textIn } from "./database.ts";
+import { type Lot, lots, shipments } from "@touchmark/state";
+import { numberIn, queryEach, textIn } from "./database.ts";
 import { storedId } from "./ids.ts";
 import type { Reader } from "./trading-partners.ts";
+
+type Source = Pick<Reader, "sql" | "state">;
 
 interface Unaccounted {
   readonly unaccounted: Quantity;
@@ -17,22 +19,50 @@ interface Unaccounted {
 const DESPATCHES = `SELECT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'
   AND NOT EXISTS (SELECT 1 FROM quarantines q WHERE q.lot = flows.source)`;
 
-function missingQuantity(state: StateView, id: Id<"lot">, shipmentId: Id<"ship">): number {
-  const lot = state.get(lots, id);
-  const shipment = state.get(shipments, shipmentId);
+/** The quantities that left a lot after one of its parts was split off. */
+const LATER_OUTFLOWS = `SELECT f.quantity FROM flows f
+  WHERE f.source = ? AND f.kind IN ('split', 'lost', 'consumed', 'reversed')
+  AND EXISTS (SELECT 1 FROM flows s WHERE s.target = ? AND s.kind = 'split'
+    AND (f.height > s.height OR (f.height = s.height AND f.position > s.position)))`;
+
+/** Goods that have come back from more proposals than this all count as missing. */
+const PROPOSALS_MAX = 8;
+
+/** The quantity that was missing when the lot's shipment ended. */
+async function missingAtEnd(
+  reader: Source,
+  id: Id<"lot">,
+  shipmentId: Id<"ship">,
+  proposals = 0,
+): Promise<number> {
+  const lot = reader.state.get(lots, id);
+  const shipment = reader.state.get(shipments, shipmentId);
   if (lot === undefined || shipment === undefined || !equalBytes(lot.owner, shipment.sender)) return 0;
 
-  const at = shipment.items.findIndex(({ goods }) => goods.kind === "lot" && equalBytes(goods.id, id));
-  const reported = shipment.items[at]?.receipt?.missing ?? 0;
-  const foundByReceiver = state.get(receiptAdjustments, shipmentId)?.items[at]?.raise ?? 0;
+  const item = shipment.items.find(({ goods }) => goods.kind === "lot" && equalBytes(goods.id, id));
+  const reported = item?.receipt?.missing ?? 0;
+  const [parent] = lot.parents;
+  if (item === undefined || parent === undefined || shipment.adjusts?.purpose !== "raise") return reported;
+  if (proposals === PROPOSALS_MAX) return item.quantity;
 
-  // A split or a write-off takes the goods at hand first, so that missing goods never become stock by default.
-  return Math.min(reported - foundByReceiver, lot.left);
+  // A proposal to raise a receipt splits its goods off. Unless it is accepted, the missing ones are still missing.
+  const [despatch] = await queryEach(reader.sql, DESPATCHES, [idToText("lot", parent)]);
+  if (despatch === undefined) return reported;
+  const earlier = storedId("ship", textIn(despatch, "target"));
+  const inParent = await missingAtEnd(reader, parent, earlier, proposals + 1);
+  const splitOff = inParent - (await leftAfterSplit(reader, parent, id));
+  return Math.max(reported, Math.min(splitOff, item.quantity));
+}
+
+async function leftAfterSplit({ sql, state }: Source, id: Id<"lot">, part: Id<"lot">): Promise<number> {
+  const later = await sql.query(LATER_OUTFLOWS, [idToText("lot", id), idToText("lot", part)]);
+  const left: number = state.get(lots, id)?.left ?? 0;
+  return later.reduce<number>((sum, row) => sum + numberIn(row, "quantity"), left);
 }
 
 /** By the id of each lot that has such goods. The caller must check that the viewer may read the lots. */
 export async function findUnaccounted(
-  { sql, state }: Pick<Reader, "sql" | "state">,
+  { sql, state }: Source,
   ids: readonly Id<"lot">[],
 ): Promise<ReadonlyMap<string, Unaccounted>> {
   const quarantined = ids
@@ -42,8 +72,14 @@ export async function findUnaccounted(
   const found = new Map<string, Unaccounted>();
   for (const row of await queryEach(sql, DESPATCHES, quarantined)) {
     const lot = textIn(row, "source");
-    const missingFrom = storedId("ship", textIn(row, "target"));
-    const quantity = missingQuantity(state, storedId("lot", lot), missingFrom);
+    const id = storedId("lot", lot);
+    const shipment = storedId("ship", textIn(row, "target"));
+    const adjusts = state.get(shipments, shipment)?.adjusts;
+    const missingFrom = adjusts?.purpose === "raise" ? adjusts.shipment : shipment;
+
+    // Whatever leaves the lot takes the goods at hand first, so that missing goods never become stock by default.
+    const missing = await missingAtEnd({ sql, state }, id, shipment);
+    const quantity = Math.min(missing, state.get(lots, id)?.left ?? 0);
     if (quantity > 0) found.set(lot, { unaccounted: Quantity.of(quantity), missingFrom });
   }
   return found;

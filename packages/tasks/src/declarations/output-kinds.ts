@@ -173,13 +173,17 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
   }
 
   /** The state of a record. Only a rule may derive it. */
-  state<V, Status extends string>(rule: StateRule<V, Status>, select: Select<T, NoInfer<V>, Absent>) {
+  state<V, Status extends string>(
+    rule: StateRule<V, Status>,
+    select: Select<T, NoInfer<V>, Absent>,
+    idOf?: (data: T) => string,
+  ) {
     return this.output<V, Value>("Status", select, {
       ...statusKind(rule.badges),
       json: (record) => rule.of(record).status,
-      part(record) {
+      part(record, data) {
         const { read } = rule;
-        return stateValue(rule.of(record), read && ((client) => read(client, record)));
+        return stateValue(rule.of(record), read && ((client) => read(client, record, idOf?.(data))));
       },
     });
   }

@@ -17,8 +17,8 @@ export interface StateRule<V = unknown, Status extends string = string> {
   readonly badges: Badges<Status>;
   /** The state that follows from the record and the current time. */
   of(record: V): ShownState<Status>;
-  /** Replaces `of` for a kind whose state also depends on other records. */
-  read?(client: TaskClient, record: V): Promise<ShownState>;
+  /** Replaces `of` for a kind whose state also depends on other records. Some kinds need the record's id. */
+  read?(client: TaskClient, record: V, id?: string): Promise<ShownState>;
 }
 
 interface Declaration<V, Status extends string> extends Pick<StateRule<V, Status>, "badges" | "read"> {

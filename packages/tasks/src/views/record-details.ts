@@ -53,7 +53,7 @@ export async function readRecordState(
 
   const value = record ?? (await client.get(parsed.entity, parsed.id).catch(ignoreDenial));
   if (value === undefined) return undefined;
-  return (await rule.read?.(client, value)) ?? rule.of(value);
+  return (await rule.read?.(client, value, id)) ?? rule.of(value);
 }
 
 /** The state of a record of which only the status is known, such as a public part. */

@@ -525,6 +525,10 @@ taskStories("recalls", {
     expect(await story.failure(`production lot release ${lost} --as mia`)).toMatch(
       /unaccounted for.*--found/s,
     );
+    expect(await mia("production lot list --status QUARANTINED")).toContain("UNACCOUNTED");
+    const shortage = await story.failure("shipment despatch DN-M0 --to max --part COG=90 --as mia");
+    expect(shortage).toContain("20pcs unaccounted for");
+    expect(shortage).not.toContain("release");
     await mia("production lot count C-1 80 --reason Count");
     await mia("production lot write-off C-1 1");
     expect(await totals()).toMatchObject({ left: "79pcs", lost: "1pcs", unaccounted: "20pcs" });
@@ -539,22 +543,33 @@ taskStories("recalls", {
       unaccounted: "25pcs",
     });
 
+    const refusal = await story.failure("production lot inspect C-1 --verdict fail --as mia");
+    expect(refusal).toMatch(/5pcs of this lot are unaccounted for.*Split off the 3pcs/s);
+    const mixed = must(/lot1\w+/.exec(refusal)?.[0], "the lot to split");
+    expect(await story.failure(`production lot split ${mixed} 4 --as mia`)).toContain("3pcs available");
+
+    // A correction takes the goods at hand first. If it is rejected, the missing ones are still missing.
     await mia("shipment correct-receipt DN-M3 --goods COG=2 --reference ADD-M3 --reason Found");
     await story.run("shipment receive ADD-M3 --as max");
+    expect(await totals()).toMatchObject({ left: "63pcs", unaccounted: "25pcs" });
+    await mia("shipment correct-receipt DN-M3 --goods COG=3 --reference ADD-M4 --reason Found");
+    await story.run("shipment receive ADD-M4 --rejected 1=all --as max");
+    expect(await totals()).toMatchObject({ left: "63pcs", unaccounted: "25pcs" });
+
     await mia("production lot quarantine C-1 --found --quantity 4");
-    expect(await totals()).toMatchObject({ left: "69pcs", despatched: "11pcs", unaccounted: "19pcs" });
-    await mia("production lot write-off C-1 17 --missing");
+    expect(await totals()).toMatchObject({ left: "67pcs", despatched: "11pcs", unaccounted: "21pcs" });
+    await mia("production lot write-off C-1 19 --missing");
 
     const { recall } = await story.json("service recall create --lot C-1 --reason Chipped --as mia");
     expect(await story.json(`service recall show ${recall} --as mia`)).toMatchObject({
       goods: [
-        { total: "100pcs", inQuarantine: "69pcs", atCustomers: "11pcs", lost: "18pcs", unaccounted: "2pcs" },
+        { total: "100pcs", inQuarantine: "67pcs", atCustomers: "11pcs", lost: "20pcs", unaccounted: "2pcs" },
       ],
     });
     await mia(`service recall cancel ${recall}`);
     story.advance("1m");
     await mia(`service recall release ${recall}`);
-    expect(await totals()).toMatchObject({ left: "69pcs", unaccounted: "2pcs" });
+    expect(await totals()).toMatchObject({ left: "67pcs", unaccounted: "2pcs" });
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

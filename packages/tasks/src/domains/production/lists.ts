@@ -1,11 +1,12 @@
 import type { Warning } from "@touchmark/api";
-import type { Nanos } from "@touchmark/core";
+import { idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import { jobs, type Lot, lots, machines } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import type { Badges } from "../../declarations/output.ts";
 import { type ShownState, shownState, stateRule, statusRule } from "../../declarations/state-rule.ts";
 import { WARNING_LABELS } from "../../records/warnings.ts";
-import type { HeldLot } from "./whole-batch.ts";
+import type { TaskClient } from "../../runtime/client.ts";
+import { type HeldLot, withUnaccounted } from "./whole-batch.ts";
 
 export const jobState = statusRule(jobs, {
   OPEN: ["Not started", "warning"],
@@ -92,9 +93,16 @@ function isExpired({ bestBefore }: Pick<Lot, "bestBefore">, now: Nanos): boolean
   return bestBefore !== undefined && bestBefore <= now;
 }
 
+async function readLotState(client: TaskClient, record: Lot, text = ""): Promise<ShownState> {
+  const id = idFromText("lot", text);
+  const held = isRejection(id) ? [] : await withUnaccounted(client, [{ id, record }]);
+  return lotState.of(held[0]?.record ?? record);
+}
+
 export const lotState = stateRule(lots, {
   badges: LOT_STATUSES,
   status: shownLotStatus,
+  read: readLotState,
   exception: (lot, now) =>
     lot.status === "OPEN" && isExpired(lot, now) ? ["Expired", "warning"] : undefined,
 });
@@ -163,7 +171,11 @@ export const lotList = entityList(lots, {
   columns: (out) => ({
     name: out.text("Lot", (it) => it.record.class),
     quantity: out.quantity("Quantity", ({ record }) => [record.left, record.unit]),
-    status: out.state(lotState, (it) => it.record),
+    status: out.state(
+      lotState,
+      (it) => it.record,
+      (it) => idToText("lot", it.id),
+    ),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
     origin: out
       .text("Origin", (it) => it.record.programme && "Certified programme")

@@ -248,7 +248,7 @@ export const showLot = read({
                 record.unaccounted ? [record.unaccounted, record.unit] : undefined,
               )
               .optional(),
-            status: row.state(lotState, (it) => it.record),
+            status: row.derivedState(lotState.badges, (it) => lotState.of(it.record)),
             registeredAt: row.time("Since", (it) => it.record.registeredAt).wide(),
           }),
         )

@@ -54,7 +54,7 @@ import type { SummaryLine } from "../../runtime/summary.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { submitWithDocument, textDocument } from "../../shared/files/documents.ts";
 import { fileOutput } from "../../shared/files/notes.ts";
-import { isAllMissing } from "./lists.ts";
+import { isAllMissing, quantityAtHand } from "./lists.ts";
 import { isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {
@@ -75,12 +75,11 @@ import {
 } from "./stock-changes.ts";
 import {
   findMissingLots,
-  limitedTo,
+  onlyMissingGoods,
   readHeldLot,
   recordFound,
   requireNothingMissing,
   separateGoodsAtHand,
-  withUnaccounted,
 } from "./unaccounted.ts";
 import { type HeldLot, readWholeBatch, reportedBatchesOf, singleLotField } from "./whole-batch.ts";
 
@@ -219,10 +218,10 @@ function canSplit({ status, isBlocked, left, reserved }: Lot): boolean {
  */
 async function chooseLot(
   client: TaskClient,
-  stock: readonly Found<"lot", Lot>[],
+  stock: readonly Found<"lot", HeldLot>[],
   quantities: readonly Measurement[] | undefined,
   serials: readonly string[] | undefined,
-): Promise<Found<"lot", Lot>> {
+): Promise<Found<"lot", HeldLot>> {
   const first = must(stock[0], "a lot");
   if (stock.length === 1) return first;
 
@@ -236,14 +235,14 @@ async function chooseLot(
   const wanted = pieces
     ? undefined
     : quantities?.reduce((sum, it) => sum + quantityIn(it, first.record.unit), 0);
-  const holdsWanted = ({ record }: Found<"lot", Lot>) =>
-    wanted !== undefined && wanted <= record.left - record.reserved;
+  const holdsWanted = ({ record }: Found<"lot", HeldLot>) =>
+    wanted !== undefined && wanted <= quantityAtHand(record) - record.reserved;
   const chosen = fitting.length === 1 ? fitting[0] : fitting.find(holdsWanted);
   if (chosen !== undefined) return chosen;
 
   const lines = fitting.map(
     ({ id, record }) =>
-      `  ${shortId("lot", id)}  ${formatQuantity(record.left - record.reserved, record.unit)}`,
+      `  ${shortId("lot", id)}  ${formatQuantity(quantityAtHand(record) - record.reserved, record.unit)}`,
   );
   throw new InputError(
     `the goods are in ${fitting.length} lots, and this task takes from only one`,
@@ -362,7 +361,7 @@ async function resolveMissing(
   share: Share,
   operationsOf: (lot: Found<"lot", HeldLot>, portion: LotQuantity) => readonly Op[],
 ): Promise<readonly Op[]> {
-  const portions = await takeShare(client, limitedTo("unaccounted", stock), share);
+  const portions = await takeShare(client, onlyMissingGoods(stock), share);
 
   const lines: SummaryLine[] = [];
   const ops: Op[] = [];
@@ -375,7 +374,10 @@ async function resolveMissing(
     ops.push(...operationsOf(lot, portion));
   }
 
-  await client.confirm({ title, lines });
+  const notes = ops.some((it) => it.kind === "lot.release")
+    ? ["A blocked lot is released from quarantine. It stays blocked, and is usable once it is unblocked."]
+    : [];
+  await client.confirm({ title, lines, notes });
   return withinOneStep(ops);
 }
 
@@ -399,25 +401,23 @@ export const writeOffLot = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const stock = await withUnaccounted(client, await coveredLots(client, input.lot, isInStock));
+      const stock = await coveredLots(client, input.lot, isInStock);
       if (input.isMissing || stock.every((it) => isAllMissing(it.record))) {
         const isSingleLot = input.lot instanceof Uint8Array;
         const missing = await findMissingLots(client, namedLot(input.lot), isSingleLot);
         return await resolveMissing(client, "Write off missing goods", missing, input, (lot, portion) => [
-          ...separateGoodsAtHand(lot),
+          ...separateGoodsAtHand(lot, portion),
           op("lot.lose", { ...portion, reason: input.reason }),
         ]);
       }
 
-      const heldFirst = limitedTo("atHand", stock).toSorted(
-        (a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)),
-      );
+      const heldFirst = stock.toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)));
       const portions = await takeShare(client, heldFirst, input);
       await confirmRemoval(client, "Write off stock", portions);
       return withinOneStep(portions).map((it) => op("lot.lose", { ...it, reason: input.reason }));
     }),
   async report({ client, input }) {
-    const stock = await withUnaccounted(client, await coveredLots(client, input.lot, isInStock));
+    const stock = await coveredLots(client, input.lot, isInStock);
     // The sum of such lots would count missing goods as stock.
     if (stock.some((it) => it.record.unaccounted !== undefined)) return "Wrote off the goods.";
     const ids = stock.map((it) => it.id);
@@ -551,6 +551,10 @@ export const releaseLot = task({
     const receipt = await run.submitOnly(async () => {
       const held = await heldLots(client, input, isReleasable);
       for (const lot of held) requireNothingMissing(lot);
+      if (held.some((it) => it.record.isUnchecked)) {
+        client.warn("The node could not check for missing goods. Make sure that all of these are at hand.");
+      }
+
       const ids = await confirmRelease(client, held);
       return withinOneStep(ids).map((lot) => op("lot.release", { lot }));
     });

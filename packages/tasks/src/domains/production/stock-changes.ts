@@ -42,10 +42,10 @@ import { type Entry, Field, type FieldContext } from "../../runtime/field.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import type { Run } from "../../runtime/run.ts";
 import type { SummaryLine } from "../../runtime/summary.ts";
+import { isAllMissing, quantityAtHand } from "./lists.ts";
 import { findPieces } from "./pieces.ts";
-import { isAllMissing } from "./lists.ts";
-import { readHeldLot, withUnaccounted } from "./unaccounted.ts";
-import type { HeldLot } from "./whole-batch.ts";
+import { readHeldLot, requireAtHand, requireNothingMissing } from "./unaccounted.ts";
+import { type HeldLot, withUnaccounted } from "./whole-batch.ts";
 
 type LotTest = (lot: HeldLot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
 
@@ -143,14 +143,14 @@ export async function coveredLots(
   client: TaskClient,
   named: LotOrBatch,
   applies: (lot: Lot) => boolean,
-): Promise<readonly Found<"lot", Lot>[]> {
+): Promise<readonly Found<"lot", HeldLot>[]> {
   const id = namedLot(named);
   const record = await client.require(lots, id);
   const isBatch = "id" in named && named.isByName && record.batch !== undefined;
   const isCandidate = (it: Lot) => it.version?.join() === record.version?.join() && applies(it);
   const found = isBatch ? await ofSameBatch(client, record, await findOwnLots(client, isCandidate)) : [];
   const atHand = (await withUnaccounted(client, found)).filter((it) => !isAllMissing(it.record));
-  return atHand.length > 0 ? atHand : [{ id, record }];
+  return atHand.length > 0 ? atHand : await withUnaccounted(client, [{ id, record }]);
 }
 
 /** Like `coveredLots`, among the inputs of a job. */
@@ -211,14 +211,21 @@ function requirePieces(portions: LotQuantities, wanted: number, named: number): 
   );
 }
 
-export function requireFree(stock: readonly Lot[], quantity: number): void {
+/** Missing goods are not free. */
+export function requireFree(stock: readonly HeldLot[], quantity: number): void {
   const { unit } = must(stock[0], "a lot");
-  const left = stock.reduce((sum, it) => sum + it.left, 0);
+  const left = stock.reduce((sum, it) => sum + quantityAtHand(it), 0);
   const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
   if (quantity <= left - reserved) return;
+
+  const missing = stock.reduce((sum, it) => sum + (it.unaccounted ?? 0), 0);
+  const reasons = [
+    reserved > 0 && `Jobs have reserved ${formatQuantity(reserved, unit)} more.`,
+    missing > 0 && `Another ${formatQuantity(missing, unit)} are unaccounted for.`,
+  ];
   throw new InputError(
     `the ${stock.length > 1 ? "batch" : "lot"} has ${formatQuantity(left - reserved, unit)} available, not ${formatQuantity(quantity, unit)}`,
-    reserved === 0 ? "Use a smaller quantity." : `Jobs have reserved ${formatQuantity(reserved, unit)} more.`,
+    reasons.filter(Boolean).join(" ") || "Use a smaller quantity.",
     "QUANTITY_EXCEEDED",
   );
 }
@@ -231,12 +238,12 @@ export interface Share {
 /** Takes the named pieces, or a quantity from the lots in their order. The default is all that is free. */
 export async function takeShare(
   client: TaskClient,
-  stock: readonly Found<"lot", Lot>[],
+  stock: readonly Found<"lot", HeldLot>[],
   { quantity, serials }: Share,
 ): Promise<LotQuantities> {
   const available = stock.map(({ id, record }) => ({
     lot: id,
-    quantity: Quantity.of(record.left - record.reserved),
+    quantity: Quantity.of(quantityAtHand(record) - record.reserved),
   }));
   const pieces = serials && (await portionsOfPieces(client, stock, serials));
   const stated = quantity && quantityIn(quantity, must(stock[0], "a lot").record.unit);
@@ -245,7 +252,10 @@ export async function takeShare(
     stock.map((it) => it.record),
     wanted,
   );
-  return pieces ? requirePieces(pieces, wanted, totalOf(pieces)) : allocate(available, wanted);
+  if (pieces === undefined) return allocate(available, wanted);
+
+  for (const lot of stock) requireAtHand(lot, totalOf(pieces.filter((it) => equalBytes(it.lot, lot.id))));
+  return requirePieces(pieces, wanted, totalOf(pieces));
 }
 
 /** Each delivery of an outside batch has its own positions, so only the lot identifies a piece. */
@@ -278,7 +288,7 @@ export async function separateShare(
   client: TaskClient,
   run: Run,
   share: Share,
-  findStock: () => Promise<readonly Found<"lot", Lot>[]>,
+  findStock: () => Promise<readonly Found<"lot", HeldLot>[]>,
   mustSplit: (lot: Found<"lot", Lot>) => boolean | Promise<boolean> = () => false,
 ): Promise<readonly Id<"lot">[]> {
   const saved = await run.remember("share", async () => {
@@ -300,11 +310,13 @@ export async function separateShare(
 /** Divides a share into the lots that it takes whole, and the portions that must be split off. */
 async function planShare(
   client: TaskClient,
-  stock: readonly Found<"lot", Lot>[],
+  stock: readonly Found<"lot", HeldLot>[],
   share: Share,
   mustSplit: (lot: Found<"lot", Lot>) => boolean | Promise<boolean>,
 ) {
   const isAll = share.quantity === undefined && share.serials === undefined;
+  if (isAll) for (const lot of stock) requireNothingMissing(lot);
+
   const portions = await takeShare(client, stock, share);
   const portionOf = ({ id }: Found<"lot", Lot>) => portions.find((it) => equalBytes(it.lot, id));
 

@@ -50,7 +50,7 @@ import {
   totalOf,
   withinOneStep,
 } from "./stock-changes.ts";
-import { withUnaccounted } from "./unaccounted.ts";
+import { withUnaccounted } from "./whole-batch.ts";
 
 type OwnLot = Found<"lot", Lot>;
 

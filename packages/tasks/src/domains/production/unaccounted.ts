@@ -5,29 +5,21 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, formatQuantity } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
-import { type Lot, type LotQuantity, lots, type Op } from "@touchmark/state";
-import { unlessUnindexed } from "../../declarations/read-fields.ts";
+import {
+  type Lot,
+  type LotQuantity,
+  lots,
+  lowestPositions,
+  type Op,
+  subtractPositions,
+} from "@touchmark/state";
 import type { Found } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { isAllMissing, quantityAtHand } from "./lists.ts";
-import { type HeldLot, readBatches, readWholeBatch, withReport } from "./whole-batch.ts";
+import { type HeldLot, readWholeBatch, withUnaccounted } from "./whole-batch.ts";
 
 type OwnLot = Found<"lot", HeldLot>;
-
-/** Adds the unaccounted quantities to lots of one owner. Only a lot in quarantine needs a request. */
-export async function withUnaccounted(
-  client: TaskClient,
-  stock: readonly OwnLot[],
-): Promise<readonly OwnLot[]> {
-  const quarantined = stock.filter((it) => it.record.status === "QUARANTINED");
-  const owner = quarantined[0]?.record.owner;
-  if (owner === undefined) return stock;
-
-  const ids = quarantined.map((it) => it.id);
-  const reported = await readBatches(client, owner, ids).catch(unlessUnindexed);
-  return stock.map((it) => withReport(it, reported?.get(idToText("lot", it.id))));
-}
 
 /** A page checks each of its tasks against the same record, and they share one request. */
 const reports = new WeakMap<Lot, Promise<readonly OwnLot[]>>();
@@ -51,29 +43,54 @@ export async function findMissingLots(client: TaskClient, id: Id<"lot">, isSingl
   throw new InputError("none of these goods are unaccounted for", "Check the batch's page.", "NOT_FOUND");
 }
 
-/** The lots as if they held only their missing goods, or only the others, so that a share takes no more. */
-export function limitedTo(part: "unaccounted" | "atHand", stock: readonly OwnLot[]): readonly OwnLot[] {
-  return stock.map(({ id, record }) => {
-    const left = part === "atHand" ? quantityAtHand(record) : (record.unaccounted ?? 0);
-    return { id, record: { ...record, left: Quantity.of(left) } };
-  });
+/** The lots as if they held only their missing goods, and had those at hand, so that a share takes no others. */
+export function onlyMissingGoods(stock: readonly OwnLot[]): readonly OwnLot[] {
+  return stock.map(({ id, record: { unaccounted = 0, ...record } }) => ({
+    id,
+    record: { ...record, left: Quantity.of(unaccounted) },
+  }));
 }
 
-/** Moves the goods at hand to a lot of their own, so that the next operation takes missing goods. */
-export function separateGoodsAtHand({ id, record }: OwnLot): readonly Op[] {
+function requireUnblocked({ isBlocked }: Lot, advice: string): void {
+  if (isBlocked) throw new InputError("the lot is blocked, so it cannot be split", advice, "WRONG_STATUS");
+}
+
+/** Moves the goods at hand to a lot of their own, so that the next operation takes the portion of missing goods. */
+export function separateGoodsAtHand({ id, record }: OwnLot, missing: LotQuantity): readonly Op[] {
   const quantity = Quantity.of(quantityAtHand(record));
-  return quantity === 0 ? [] : [op("lot.split", { lot: id, quantities: [quantity], positions: undefined })];
+  if (quantity === 0) return [];
+  requireUnblocked(record, "Write off the goods at hand first, or wait until its certifier unblocks it.");
+
+  const others =
+    missing.positions && record.positions && subtractPositions(record.positions, missing.positions);
+  const positions = others && lowestPositions(others, quantity);
+  return [op("lot.split", { lot: id, quantities: [quantity], positions })];
 }
 
 /** Found goods get a lot of their own, which stays in quarantine. */
-export function recordFound(lot: OwnLot, { quantity, positions }: LotQuantity): readonly Op[] {
+export function recordFound(lot: OwnLot, found: LotQuantity): readonly Op[] {
+  const { quantity, positions } = found;
+
   // The ledger splits no blocked lot. A release leaves it BLOCKED, and so still unusable.
   const isWholeBlockedLot = lot.record.isBlocked && quantity === lot.record.unaccounted;
   if (isWholeBlockedLot) return [op("lot.release", { lot: lot.id })];
-  return [...separateGoodsAtHand(lot), op("lot.split", { lot: lot.id, quantities: [quantity], positions })];
+  requireUnblocked(
+    lot.record,
+    "Record all of its missing goods as found, or wait until its certifier unblocks it.",
+  );
+
+  return [
+    ...separateGoodsAtHand(lot, found),
+    op("lot.split", { lot: lot.id, quantities: [quantity], positions }),
+  ];
 }
 
-/** A release would make the missing goods usable stock. */
+/** For a task that takes this quantity from the lot. */
+export function requireAtHand(lot: OwnLot, quantity: number): void {
+  if (quantity > quantityAtHand(lot.record)) requireNothingMissing(lot);
+}
+
+/** For a task that covers the whole lot, and would turn its missing goods into stock. */
 export function requireNothingMissing({ id, record }: OwnLot): void {
   if (record.unaccounted === undefined) return;
 
@@ -87,7 +104,12 @@ export function requireNothingMissing({ id, record }: OwnLot): void {
 
   const atHand = formatMeasurement(quantityAtHand(record), record.unit);
   const fix = suggest("production.lot.split", lot, { quantities: atHand });
-  throw new InputError(problem, `Split off the ${atHand} at hand, and release those.`, "WRONG_STATUS", {
-    fix,
-  });
+  throw new InputError(
+    problem,
+    `Split off the ${atHand} at hand, and repeat this for the new lot.`,
+    "WRONG_STATUS",
+    {
+      fix,
+    },
+  );
 }

@@ -28,7 +28,11 @@ export const singleLotField = field
   .under("Details");
 
 /** A proven lot, with the node's report of the goods in it that a receipt found missing. */
-export type HeldLot = Lot & Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom">;
+export type HeldLot = Lot &
+  Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom"> & {
+    /** The node could not say whether any goods are missing. */
+    readonly isUnchecked?: boolean;
+  };
 
 type OwnLot = Found<"lot", HeldLot>;
 
@@ -70,13 +74,31 @@ function originText({ class: material, unit, producedAt }: PublicLot): string {
 }
 
 /** Adds what the node reports as missing, which cannot exceed the proven quantity. */
-export function withReport({ id, record }: OwnLot, batch: StockBatch | undefined): OwnLot {
+function withReport({ id, record }: OwnLot, batch: StockBatch | undefined): OwnLot {
   const { unaccounted, missingFrom } = batch?.stock.find((it) => equalBytes(it.id, id)) ?? {};
   if (unaccounted === undefined || record.status !== "QUARANTINED") return { id, record };
   return {
     id,
     record: { ...record, unaccounted: Quantity.of(Math.min(unaccounted, record.left)), missingFrom },
   };
+}
+
+/** Adds the unaccounted quantities to lots of one owner. Only a lot in quarantine needs a request. */
+export async function withUnaccounted(
+  client: TaskClient,
+  stock: readonly OwnLot[],
+): Promise<readonly OwnLot[]> {
+  const quarantined = stock.filter((it) => it.record.status === "QUARANTINED");
+  const owner = quarantined[0]?.record.owner;
+  if (owner === undefined) return stock;
+
+  const ids = quarantined.map((it) => it.id);
+  const reported = await readBatches(client, owner, ids).catch(unlessUnindexed);
+  return stock.map((it) =>
+    reported === undefined && quarantined.includes(it)
+      ? { id: it.id, record: { ...it.record, isUnchecked: true } }
+      : withReport(it, reported?.get(idToText("lot", it.id))),
+  );
 }
 
 /** A node can leave out lots, but must not add other goods. `named` is only the public record of a sold lot. */

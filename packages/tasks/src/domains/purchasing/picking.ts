@@ -42,6 +42,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
+import { quantityAtHand } from "../production/lists.ts";
 import { isLotMarked, refusalOfLot } from "../production/lot-recalls.ts";
 import { piecesOfLot } from "../production/pieces.ts";
 import { expandSerials } from "../production/serials.ts";
@@ -55,6 +56,7 @@ import {
   type LotOrBatch,
   takeShare,
 } from "../production/stock-changes.ts";
+import { withUnaccounted } from "../production/whole-batch.ts";
 import type { Goods } from "./packing.ts";
 import { undespatched } from "./purchase-fields.ts";
 import { describeItem } from "./shipment-page.ts";
@@ -104,7 +106,7 @@ async function requireSameSteps(client: TaskClient, stock: readonly Stock[]): Pr
 }
 
 interface StoppedLot extends Found<"lot", Lot> {
-  readonly why: "in quarantine" | "blocked" | "with a warning";
+  readonly why: "in quarantine" | "blocked" | "with a warning" | "unaccounted for";
   readonly hasWarning: boolean;
 }
 
@@ -126,6 +128,12 @@ const DESPITE_WARNING = "name their batch instead of the part, and acknowledge t
 
 /** Every step that is needed to send the goods that are least affected. */
 function wayToSend(stopped: readonly StoppedLot[]) {
+  if (stopped.every((it) => it.why === "unaccounted for")) {
+    return {
+      advice: "A receipt reported those goods missing. If they have turned up, record them as found.",
+    };
+  }
+
   const quarantined = stopped.filter((it) => it.why === "in quarantine");
   const release = ({ id }: StoppedLot) => suggest("production.lot.release", idToText("lot", id));
 
@@ -150,9 +158,15 @@ function wayToSend(stopped: readonly StoppedLot[]) {
 /** States how much of the wanted stock a quarantine or a warning stops, and lists those warnings. */
 async function shortageError(client: TaskClient, problem: string, wanted: readonly Found<"lot", Lot>[]) {
   const stopped: StoppedLot[] = [];
-  for (const lot of wanted) {
-    const found = lot.record.left > 0 ? await stoppedLot(client, lot) : undefined;
+  for (const { id, record } of await withUnaccounted(client, wanted)) {
+    const left = Quantity.of(quantityAtHand(record));
+    const found = left > 0 ? await stoppedLot(client, { id, record: { ...record, left } }) : undefined;
     if (found !== undefined) stopped.push(found);
+
+    const missing = Quantity.of(record.unaccounted ?? 0);
+    if (missing > 0) {
+      stopped.push({ id, record: { ...record, left: missing }, why: "unaccounted for", hasWarning: false });
+    }
   }
   if (stopped.length === 0) {
     return new InputError(

@@ -5,7 +5,6 @@ import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantit
 import {
   type AdjustedGoods,
   countPositions,
-  type Lot,
   lots,
   type Positions,
   type Shipment,
@@ -15,10 +14,13 @@ import type { Found } from "../../records/names.ts";
 import { findMine } from "../../records/related.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { SummaryLine } from "../../runtime/summary.ts";
+import { quantityAtHand } from "../production/lists.ts";
+import { requireAtHand } from "../production/unaccounted.ts";
+import { type HeldLot, withUnaccounted } from "../production/whole-batch.ts";
 import { differencesOf } from "./differences.ts";
 import { readPacking } from "./shipment-page.ts";
 
-type Stock = Found<"lot", Lot>;
+type Stock = Found<"lot", HeldLot>;
 
 const CONVERTED_PIECE =
   "A piece that was converted to a unit cannot be returned with its shipment. Ask the supplier for a credit note, and send the unit in a new shipment.";
@@ -82,14 +84,17 @@ export async function pickAdjustedGoods(
 
     const delivered = isSender ? goods.id : receipt?.lot;
     let missing: number = wanted.quantity;
-    const sources = chosen ?? (delivered ? stockFrom(own, delivered) : []);
+    const candidates: readonly Stock[] = chosen ?? (delivered ? stockFrom(own, delivered) : []);
+    // Only the sender's correction can be about goods that a receipt reported missing.
+    const sources = isSender ? candidates : await withUnaccounted(client, candidates);
     for (const { id: lot, record } of sources) {
       const positions = wanted.positions && commonPositions(wanted.positions, record.positions);
       const taken = items.reduce((sum, it) => sum + (it.lot && equalBytes(it.lot, lot) ? it.quantity : 0), 0);
       const quantity = positions
         ? countPositions(positions)
-        : Math.min(missing, record.left - record.reserved - taken);
+        : Math.min(missing, quantityAtHand(record) - record.reserved - taken);
       if (quantity <= 0) continue;
+      requireAtHand({ id: lot, record }, taken + quantity);
 
       missing -= quantity;
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });

@@ -23,7 +23,7 @@ import { quantityAtHand } from "../production/lists.ts";
 import { describeRecalled, readRecallProgress } from "./recalls.ts";
 import { RECOVERY_COLUMNS, readRecovery } from "./recovery.ts";
 import { recallState } from "./states.ts";
-import { describeWhereabouts, readWhereabouts, WHEREABOUTS_COLUMNS } from "./whereabouts.ts";
+import { describeWhereabouts, readWhereabouts, TOO_MANY_LOTS, WHEREABOUTS_COLUMNS } from "./whereabouts.ts";
 
 const EXAMPLES = ['"May crack in frost" --as sue'] as const;
 const RECALL = subjectField(recalls, "The recall's reason or id");
@@ -205,6 +205,9 @@ export const showRecall = read({
         () => WHEREABOUTS_COLUMNS,
       )
       .note((it) => it.goods && describeWhereabouts(it.goods)),
+    goodsNote: out
+      .notes("Where the goods are", (it) => [it.goods?.hasTooManyLots === true && TOO_MANY_LOTS])
+      .only("text", "web"),
     lots: out
       .table(
         "Affected lots",

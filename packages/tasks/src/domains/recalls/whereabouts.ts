@@ -13,6 +13,8 @@ const LOTS_MAX = 1_000;
 /** Each takes a request. */
 const BATCHES_MAX = 50;
 
+export const TOO_MANY_LOTS = `The recall covers more than ${LOTS_MAX} lots, which is too many to add up. Each batch's page has its own totals.`;
+
 /** The places do not overlap. Undefined if the node cannot add up the batch. */
 async function readPlaces(
   client: TaskClient,
@@ -50,7 +52,7 @@ export async function readWhereabouts(client: TaskClient, id: Id<"rcll">) {
     (page) => withinRateLimit(() => api.call(listRecalledLots, { id, signal, ...page })),
     { limit: LOTS_MAX },
   );
-  if (next !== undefined) return { rows: [], isComplete: false };
+  if (next !== undefined) return { rows: [], isComplete: false, hasTooManyLots: true };
 
   const batches = await readBatches(
     client,
@@ -68,7 +70,11 @@ export async function readWhereabouts(client: TaskClient, id: Id<"rcll">) {
     // The row links to a lot of the caller's own, because it cannot read one that it has sold.
     if (places !== undefined) rows.push({ ...first, id: batch.entries[0] ?? first.id, places });
   }
-  return { rows: await withItemNames(client, rows), isComplete: rows.length === groups.length };
+  return {
+    rows: await withItemNames(client, rows),
+    isComplete: rows.length === groups.length,
+    hasTooManyLots: false,
+  };
 }
 
 type Whereabouts = Awaited<ReturnType<typeof readWhereabouts>>;

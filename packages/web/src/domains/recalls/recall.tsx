@@ -198,6 +198,7 @@ function Reach({ page }: PageProps) {
       {([progress, lots, units, goods]) => (
         <>
           {outputView(recallTasks.showRecall, { ...page, goods }, "goods")}
+          {outputView(recallTasks.showRecall, { ...page, goods }, "goodsNote")}
           {progress.overall !== undefined && (
             <Card
               title="Overall progress"
