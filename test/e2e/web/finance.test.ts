@@ -1,4 +1,5 @@
 import { op } from "@touchmark/client";
+import { groupDigits } from "@touchmark/client/text";
 import { Amount, bytesToHex, Duration, HOUR, idToText } from "@touchmark/core";
 import { balances, storeKey } from "@touchmark/state";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
@@ -24,7 +25,7 @@ test("an overdraft is explained, a transfer heads the statement, and the stateme
   await press(page, "Continue");
   expect((await balanceOf(ivo)).free).toBe(free - 107);
   await card(page, "EUR")
-    .getByText(await ivo.money(free - 107, "EUR"))
+    .getByText(groupDigits(await ivo.money(free - 107, "EUR")))
     .first()
     .waitFor();
   const newest = card(page, "Statement").getByRole("row").nth(1);

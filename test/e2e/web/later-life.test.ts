@@ -135,6 +135,7 @@ test("the supply chain of a lot leads to its customer, a lost pallet and a recal
   expect(await page.locator("main").innerText()).toMatch(/Unaccounted for\s*1\skg.*Left\s*3\skg/s);
   expect(await button(page, "Release").count()).toBe(0);
   await checkLayout(page, "batch with missing goods");
+  const batchPage = new URL(page.url()).pathname;
 
   await page.goBack();
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+2\skg/);
@@ -155,6 +156,13 @@ test("the supply chain of a lot leads to its customer, a lost pallet and a recal
   await page.getByText("This node lacks early blocks").waitFor();
   expect(await card(page, "At least 1 customer").innerText()).not.toContain("kg");
   expect(await page.locator("main").innerText()).not.toContain("recovered");
+
+  await goTo(page, batchPage, "sue");
+  const unaccounted = card(page, "Unaccounted for");
+  await submitForm(unaccounted, "Record as found", { Quantity: "0.4" });
+  await unaccounted.getByText(/(600\sg|0\.6\skg) did not arrive/).waitFor();
+  await submitForm(unaccounted, "Write off as lost");
+  await unaccounted.waitFor({ state: "detached" });
 });
 
 test("every page and document has the right quantities, from a purchase to the return of recalled goods", async () => {

@@ -115,6 +115,8 @@ interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
   /** Shown above the fields, such as the money that is available or the page's own controls. */
   readonly note?: ComponentChildren;
+  /** Replaces the task's title and summary in the form, if the fixed values give the task another purpose. */
+  readonly purpose?: Pick<AnyTask, "title" | "summary">;
 }
 
 /** A task ignores an entry with an unknown name, so the compiler checks the names. */
@@ -128,7 +130,7 @@ interface CheckedProps<T extends AnyTask> extends Omit<TaskButtonProps, "task" |
 
 /** Opens the task's form in a dialog, or starts the task if the form would be empty. It is hidden unless the task is permitted. */
 export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | null;
-export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
+export function TaskButton({ task: offered, children, note, purpose, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [openName, setOpenName] = useState<string>();
   const client = useClient();
@@ -166,15 +168,15 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   return (
     <>
       <Button {...props} onClick={begin}>
-        {children ?? first.title}
+        {children ?? (purpose ?? first).title}
       </Button>
       {open && (
-        <Dialog title={open.title} onClose={close}>
+        <Dialog title={(purpose ?? open).title} onClose={close}>
           <TaskForm {...props} task={open} onDone={onDone} onRequested={close} onCancel={close}>
             {tasks.length > 1 ? (
               <RadioGroup label="Purpose" options={options} value={open.name} onChange={setOpenName} />
             ) : (
-              <p class="muted">{open.summary}.</p>
+              <p class="muted">{(purpose ?? open).summary}.</p>
             )}
             {note}
           </TaskForm>

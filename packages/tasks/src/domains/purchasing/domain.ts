@@ -62,7 +62,7 @@ export const purchasingDomain: Domain = {
     (await itemTitle(client, event, of)) ?? (await deliveryTitle(client, event, of)),
   events: {
     "credit.issued": "Credit note issued",
-    "shipment.adjusted": "Return or correction accepted",
+    "shipment.adjusted": "Return or correction accepted, as requested",
     "delivery.sent": DELIVERED,
     "delivery.reduced": "Returned from outside",
     "purchase.created": "Purchase order placed",

@@ -81,8 +81,11 @@ type Whereabouts = Awaited<ReturnType<typeof readWhereabouts>>;
 
 export function describeWhereabouts({ rows, isComplete }: Whereabouts): string {
   const hasMissingGoods = rows.some((it) => it.places.unaccounted > 0);
+  const hasWriteOffs = rows.some((it) => it.places.lost > 0);
   const sentences = [
     "Each row adds up to its total. Goods that came back count where they are now.",
+    hasWriteOffs &&
+      "Goods that were written off can be scrapped or lost. The history of their batch gives the reason.",
     hasMissingGoods &&
       "Goods that a receipt reported missing are unaccounted for. Open their batch to record them as found, or to write them off.",
     !isComplete && "The node cannot add up some batches, which are left out.",

@@ -15,14 +15,25 @@ import { Card } from "../../ui/card.tsx";
 function Actions({ id, record }: Found<"lot", HeldLot>) {
   const lot = idToText("lot", id);
   const atHand = quantityAtHand(record);
+
+  const { unaccounted = 0, unit } = record;
+  const quantity = formatMeasurement(unaccounted, unit);
+  const share = `how much of the missing ${quantityText(unaccounted, unit)}`;
+
   return (
     <div class="row">
-      <TaskButton task={quarantineLot} fixed={{ lot, isFound: "true", isSingleLot: "true", reason: "" }}>
-        Record as found
-      </TaskButton>
-      <TaskButton task={writeOffLot} fixed={{ lot, isMissing: "true" }}>
-        Write off as lost
-      </TaskButton>
+      <TaskButton
+        task={quarantineLot}
+        purpose={{ title: "Record as found", summary: `Enter ${share} you have found` }}
+        fixed={{ lot, isFound: "true", isSingleLot: "true", reason: "" }}
+        initial={{ quantity }}
+      />
+      <TaskButton
+        task={writeOffLot}
+        purpose={{ title: "Write off as lost", summary: `Enter ${share} you no longer expect to find` }}
+        fixed={{ lot, isMissing: "true" }}
+        initial={{ quantity, reason: "Lost in transit" }}
+      />
       {atHand > 0 && (
         <TaskButton task={splitLot} fixed={{ lot, quantities: formatMeasurement(atHand, record.unit) }}>
           Separate the {quantityText(atHand, record.unit)} at hand
