@@ -21,7 +21,7 @@ const INPUTS = [
 ];
 const DEVNET_NODE = "http://127.0.0.1:7702";
 /** In KB. The 3D viewer, the SDK and the list of towns are each one large chunk. */
-const CHUNK_SIZE_WARNING = 1_500;
+const CHUNK_SIZE_WARNING = 1_600;
 
 /** The sources of everything built so far. Vite's own list of licences omits workers and fonts. */
 const bundledFiles: string[] = [];
