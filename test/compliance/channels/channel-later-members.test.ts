@@ -105,7 +105,7 @@ test("H-22 a company that has never been a member cannot join by replacing a val
   const replace = (name: string) =>
     claimChannelValidator(clientOf(name), channel.id, signerNamed(`${name}/second`));
 
-  await expect(replace("bolt")).rejects.toMatchObject({ advice: expect.stringContaining("channel join") });
+  await expect(replace("bolt")).rejects.toMatchObject({ advice: expect.stringContaining("invitation") });
   await expect(replace("acme")).rejects.toBe(SENT);
 });
 

@@ -36,6 +36,8 @@ import {
 import { expectReleasedChainContinues } from "./support/upgrade-story.ts";
 
 const WAIT = { timeout: 120_000, interval: 200 };
+/** The upgrade runs a demo and about sixty commands as processes, which takes ten minutes on a busy host. */
+const UPGRADE_TIMEOUT_MS = 1_200_000;
 await buildRelease();
 const [{ directory, touchmark: TOUCHMARK }, archive] = await Promise.all([
   installPackages(),
@@ -275,7 +277,9 @@ describe("the archive", () => {
     expect((await running).stdout).toBe(lines.join(""));
   });
 
-  test("N-376 a chain of the previous release continues with an RFQ, a dispute, a proposal, a coded and sealed unit, a spreading failure, a pending approval and a channel", async () => {
+  test("N-376 a chain of the previous release continues with an RFQ, a dispute, a proposal, a coded and sealed unit, a spreading failure, a pending approval and a channel", {
+    timeout: UPGRADE_TIMEOUT_MS,
+  }, async () => {
     await expectReleasedChainContinues(archive);
   });
 

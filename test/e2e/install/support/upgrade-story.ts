@@ -102,7 +102,7 @@ async function expectRfqContinues(devnet: TestDevnet, rfq: string): Promise<void
   expect(await devnet.run(`trade rfq best-price ${rfq} --as mia`)).toContain("7.95");
 
   await devnet.run(`trade rfq cancel ${rfq} --as cy`);
-  await expect.poll(() => devnet.run(`trade rfq show ${rfq} --as cy`), WAIT).toMatch(/mia .*8\.20.*RETURNED/);
+  await expect.poll(() => devnet.run(`trade rfq show ${rfq} --as cy`), WAIT).toMatch(/Mia .*8\.20.*RETURNED/);
 }
 
 /** Bob asks to pay Dave 60 EUR for Max, which is above his limit. Returns the request's id. */

@@ -101,7 +101,8 @@ describe.each([open, sealed])("the kit fee of $kind", ({ publish, op, place, awa
     const digest = digestOf("worthless");
     const ruling = { voidUnits: [], buyerBps: 10_000, feeOnBuyerBps: 0, bondBps: 0 };
     it.mustSend("Cy", { kind: "order.dispute", order, digest });
-    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+    const { received } = must(it.view.get(orders, order), "the order");
+    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received });
 
     expect(settledOutcome(it, order)).toMatchObject({ penalty: 1_500, earned: 0 });
     // The buyer pays only the fund's share, the royalties and the kit fee.

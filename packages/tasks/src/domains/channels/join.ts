@@ -159,7 +159,7 @@ export async function claimChannelValidator(
   if (!includesId(accounts, await main.me())) {
     throw new InputError(
       `you have never been a member of the channel ${name}`,
-      "To become one, run `touchmark channel join` with an invitation.",
+      "To become one, join the channel with an invitation.",
       "NOT_YOURS",
     );
   }
