@@ -220,9 +220,9 @@ test("an order's proposal keeps the exact due date, and a bill keeps its other l
   const client = await devnet.actors.as("mia");
   const order = must(records["ordr"], "an order");
   const { terms } = (await resolve(client, orders, order)).record;
-  for (const number of ["FRAME", "GLUE --unit kg", "RIVET"])
+  for (const number of ["FRAME", "GLUE --unit kg", "STUD"])
     await devnet.run(`part create ${number} --as mia`);
-  await devnet.run("part bill set FRAME RIVET=0.25 --optional GLUE=1.5g..2g --material steel=90g --as mia");
+  await devnet.run("part bill set FRAME STUD=0.25 --optional GLUE=1.5g..2g --material steel=90g --as mia");
   const part = (await resolveVersion(client, "FRAME")).id;
   const { lines } = must(await client.get(bills, part), "the bill");
   const screen = await openAs("mia");
