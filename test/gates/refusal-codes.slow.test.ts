@@ -29,6 +29,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "It skips zero.",
   ],
   ["AMOUNT_ZERO", "unit.accept design.accept", "The offer refuses a price or core charge of zero."],
+  ["TERMS_CHANGED", "order.confirm", "Its proposal states the current earnings of the inspector."],
   ["AMOUNT_ZERO", "warranty.dispute file.request", "A fee of zero cannot be set."],
   ["AMOUNT_ZERO", "rfq.bid rfq.commit", "`rfq.publish` refuses a bond of zero."],
   [

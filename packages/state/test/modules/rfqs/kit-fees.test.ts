@@ -101,7 +101,7 @@ describe.each([open, sealed])("the kit fee of $kind", ({ publish, op, place, awa
     const digest = digestOf("worthless");
     const ruling = { voidUnits: [], buyerBps: 10_000, feeOnBuyerBps: 0, bondBps: 0 };
     it.mustSend("Cy", { kind: "order.dispute", order, digest });
-    const { received } = must(it.view.get(orders, order), "the order");
+    const { received } = it.order(order);
     it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received });
 
     expect(settledOutcome(it, order)).toMatchObject({ penalty: 1_500, earned: 0 });
