@@ -1,28 +1,25 @@
 /** A party changes an order between another's signature and its execution. */
-import { DAY, equalBytes, type Id, must } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { proposalDigest } from "../../src/modules/trade/orders/proposals.ts";
-import { type OrderProposal, orderProposals, orders, type Ruling } from "../../src/records/orders.ts";
-import { idIn, plantRole } from "../modules/certification/world.ts";
+import { type OrderProposal, orderProposals, orders } from "../../src/records/orders.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { nextStepsFor, recordOf, waitForEnd } from "../modules/orders/notices.ts";
 import { amount } from "../support/money.ts";
-import { digestOf } from "../support/parties.ts";
 import { ARBITER_FEE, Deal, PRICE, SHARE } from "./deal.ts";
+import {
+  approve,
+  type Case,
+  digest,
+  dispute,
+  propose,
+  shipped,
+  signRuling,
+  unitStates,
+} from "./order-steps.ts";
 
-type Case = Deal<FabricationFixture>;
-
-const digest = digestOf("why");
 const FEE = amount(1_000);
-
-function propose({ it, order }: Case, by: string, proposal: OrderProposal): string {
-  return it.trySend(by, { kind: "order.propose", order, proposal });
-}
-
-function approve({ it, order }: Case, by: string, proposal: OrderProposal): string {
-  return it.trySend(by, { kind: "order.approve", order, proposal });
-}
 
 function made(): Case {
   return new Deal(new FabricationFixture(), { inspectionFee: FEE }).make();
@@ -86,33 +83,6 @@ test("A-8 a proposal from ledger version 2 stays valid if it was made after ship
   expect(approve(deal, "Mia", proposal)).toBe("ok");
   expect(deal.gains("Cy", "Ivo")).toEqual([-2 * PRICE - FEE, FEE]);
 });
-
-function shipped(): Case {
-  return new Deal(new FabricationFixture()).make().ship();
-}
-
-function dispute(deal: Case): Case {
-  deal.it.mustSend("Cy", { kind: "order.dispute", order: deal.order, digest });
-  return deal;
-}
-
-/** The arbiter signs a ruling on what it sees now. The returned function executes it. The maker pays the fee. */
-function signRuling(deal: Case, change: Partial<Ruling> = {}): () => void {
-  const { order, it } = deal;
-  const { received } = recordOf(deal);
-  const ruling = { ...PAY_IN_FULL, ...change };
-  return () => it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received });
-}
-
-/** Each unit's status, owner and custodian. */
-function unitStates({ it, ledger, units }: Case): readonly string[] {
-  const nameOf = (id: Id<"acct"> | undefined) =>
-    ["Cy", "Mia"].find((name) => id !== undefined && equalBytes(ledger.id(name), id));
-  return units.map((id) => {
-    const { status, owner, custodian } = it.unit(id);
-    return `${status} ${nameOf(owner)} ${nameOf(custodian)}`;
-  });
-}
 
 describe("A-7 a change just before a ruling", () => {
   test("does not make the buyer pay for a unit that the maker has taken back", () => {
@@ -202,103 +172,4 @@ test("A-9 a ruling from ledger version 2 scraps the void units that the buyer ha
 
   waitForEnd(deal);
   expect(unitStates(deal)).toEqual(["SCRAPPED Mia Cy", "LIVE Cy Cy"]);
-});
-
-describe("FI-13 a return during a dispute", () => {
-  function fundAdvance({ it, ledger, order }: Case, repayment: number): Id<"advn"> {
-    plantRole(ledger, "Max", "financier");
-    it.mustSend("Mia", { kind: "pay.transfer", to: ledger.id("Max"), currency: "EUR", amount: 1_000 });
-
-    const loan = { order, financier: ledger.id("Max"), amount: 1_000, repayment };
-    const request = { kind: "advance.request", ...loan, lateInterest: { bpsPerYear: 0, capBps: 0 } };
-    const advance = idIn(it.mustSend("Mia", request), "advance.requested", "advn", "advance");
-    it.mustSend("Max", { kind: "advance.fund", advance });
-    return advance;
-  }
-
-  /** Max has financed the order. Cy has disputed it, and offers back the units that it has received. */
-  function financed(repayment: number, receivedCount = 2) {
-    const deal = shipped();
-    const { it } = deal;
-    const advance = fundAdvance(deal, repayment);
-
-    const received = deal.units.slice(0, receivedCount);
-    dispute(deal.accept("Cy", received)).offer("Cy", "Mia", received);
-    return {
-      deal,
-      takeBack: (units: readonly Id<"unit">[]) =>
-        it.trySend("Mia", ...units.map((unit) => it.acceptOp(unit, { what: "custody" }))),
-      consentTo(proposal: OrderProposal): void {
-        expect(propose(deal, "Mia", proposal)).toBe("ok");
-        it.mustSend("Max", { kind: "advance.consent", advance, proposal });
-      },
-    };
-  }
-
-  const voiding = (voidUnits: readonly Id<"unit">[]) =>
-    ({ kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits } }) as const;
-
-  test.each([
-    [SHARE, "ok"],
-    [SHARE + 1, "CONSENT_MISSING"],
-  ])("with %i to repay gives %s, and the ruling repays the advance", (repayment, code) => {
-    const { deal, takeBack } = financed(repayment);
-    const execute = signRuling(deal);
-    expect(takeBack([deal.first])).toBe(code);
-    execute();
-
-    const before = must(deal.gains("Max")[0], "an amount");
-    waitForEnd(deal);
-    expect(deal.gains("Max")).toEqual([before + repayment]);
-  });
-
-  test("cannot rely on a unit that the buyer has not accepted", () => {
-    const { deal, takeBack } = financed(SHARE, 1);
-    expect(takeBack([deal.first])).toBe("CONSENT_MISSING");
-  });
-
-  test("from the carrier needs consent too, even if the maker has opened the dispute", () => {
-    const it = new FabricationFixture();
-    const deal = new Deal(it, { carrier: it.ledger.id("Moe") }).make().ship();
-    const { order } = deal;
-    fundAdvance(deal, 3_000);
-
-    deal.accept("Moe");
-    it.mustSend("Moe", { kind: "order.deliver", order });
-    deal.offer("Moe", "Mia");
-    it.mustSend("Mia", { kind: "order.dispute", order, digest });
-
-    const takingBack = deal.units.map((unit) => it.acceptOp(unit, { what: "custody" }));
-    expect(it.trySend("Mia", ...takingBack)).toBe("CONSENT_MISSING");
-  });
-
-  test("is possible once the financier has consented to a settlement that voids the units", () => {
-    const { deal, takeBack, consentTo } = financed(3_000);
-    const proposal = voiding(deal.units);
-    expect([propose(deal, "Mia", proposal), takeBack(deal.units)]).toEqual(["ok", "CONSENT_MISSING"]);
-
-    consentTo(proposal);
-    expect([takeBack(deal.units), approve(deal, "Cy", proposal)]).toEqual(["ok", "ok"]);
-    expect(deal.gains("Cy")).toEqual([0]);
-    expect(unitStates(deal)).toEqual(["MADE Mia Mia", "MADE Mia Mia"]);
-  });
-
-  test("is not covered by a consent to void another unit", () => {
-    const { deal, takeBack, consentTo } = financed(3_000);
-    consentTo(voiding([deal.first]));
-    expect(takeBack(deal.units.slice(1))).toBe("CONSENT_MISSING");
-  });
-
-  test("is not covered by a consent to a settlement that pays more than the return leaves", () => {
-    const { deal, takeBack, consentTo } = financed(SHARE, 1);
-    consentTo(voiding([deal.first]));
-    expect(takeBack([deal.first])).toBe("CONSENT_MISSING");
-  });
-
-  test("needs no consent once the arbiter has voided the units", () => {
-    const { deal, takeBack } = financed(3_000);
-    signRuling(deal, { voidUnits: deal.units })();
-    deal.ledger.wait(DAY);
-    expect(takeBack(deal.units)).toBe("ok");
-  });
 });
