@@ -30,6 +30,7 @@ const CORE_CASES: Readonly<Record<string, StateCase>> = {
   machines: {
     viewer: "mia",
     command: "production machine",
+    listFlags: "--of mia",
     states: { ACTIVE: "Active", SUSPENDED: "Suspended" },
   },
   standards: {

@@ -20,6 +20,7 @@ const LATENESS_MS = 61 * 60_000;
 const ORDER_LATENESS_MS = 250_000;
 const ORDER = "order create Gear --maker mia --quantity 1 --price 5 --as cy";
 const LISTED_MAX = 100;
+const BLOCK_WAIT = { timeout: 60_000, interval: 100 };
 
 const KINDS = catalog.entities.filter(({ value: { shape } }) => {
   const fields = shape.kind === "tuple" ? shape.fields : {};
@@ -41,6 +42,12 @@ const comparedOnHome = new Set<string>();
 
 async function run(...lines: readonly string[]): Promise<void> {
   for (const line of lines) await devnet.run(line);
+}
+
+/** Commands refuse a stale chain, so this waits for the idle block that follows the jump. */
+async function advanceClock(ms: number): Promise<void> {
+  vi.setSystemTime(Date.now() + ms);
+  await vi.waitFor(() => run("pay balance --as cy"), BLOCK_WAIT);
 }
 
 async function follow(name: string, key: string, line: string): Promise<void> {
@@ -149,7 +156,8 @@ describe("before the due dates", () => {
 
 describe("after the due dates", () => {
   beforeAll(async () => {
-    vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true, now: Date.now() + LATENESS_MS });
+    vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true });
+    await advanceClock(LATENESS_MS);
     await run(
       "unit flag LATCH-1 lost --as carol",
       `participant credential revoke ${followedId("credential")} --as registrar`,
@@ -160,7 +168,7 @@ describe("after the due dates", () => {
 
     await follow("late order", "order", `${ORDER} --due 4m`);
     await run(`order accept ${followedId("late order")} --as mia`);
-    vi.setSystemTime(Date.now() + ORDER_LATENESS_MS);
+    await advanceClock(ORDER_LATENESS_MS);
     await run("pay transfer ben 1.00 --as cy");
   });
 
