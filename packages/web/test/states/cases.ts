@@ -42,6 +42,7 @@ const CORE_CASES: Readonly<Record<string, StateCase>> = {
   accreditations: {
     viewer: "certifier",
     command: "certification accreditation",
+    listFlags: "--of certifier",
     states: { ACTIVE: "Active" },
   },
   programmes: {
