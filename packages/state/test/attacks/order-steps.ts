@@ -1,7 +1,7 @@
 /** The steps of proposals, disputes and rulings, for tests that change an order between them. */
 import { equalBytes, type Id } from "@touchmark/core";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
-import { type OrderProposal, type Ruling } from "../../src/records/orders.ts";
+import type { OrderProposal, Ruling } from "../../src/records/orders.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { recordOf } from "../modules/orders/notices.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,7 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
-import { type OrderProposal } from "../../../src/records/orders.ts";
+import type { OrderProposal } from "../../../src/records/orders.ts";
 import { Deal, SHARE } from "../../attacks/deal.ts";
 import {
   approve,
