@@ -62,6 +62,11 @@ function commonPositions(named: Positions, held: Positions = []): Positions {
   return subtractPositions(named, subtractPositions(named, held));
 }
 
+/** Only the sender's correction can be about goods that a receipt reported missing. */
+async function sourcesOf(client: TaskClient, stock: readonly Stock[], isSender: boolean) {
+  return isSender ? stock : await withUnaccounted(client, stock);
+}
+
 export async function pickAdjustedGoods(
   client: TaskClient,
   shipment: Shipment,
@@ -84,9 +89,8 @@ export async function pickAdjustedGoods(
 
     const delivered = isSender ? goods.id : receipt?.lot;
     let missing: number = wanted.quantity;
-    const candidates: readonly Stock[] = chosen ?? (delivered ? stockFrom(own, delivered) : []);
-    // Only the sender's correction can be about goods that a receipt reported missing.
-    const sources = isSender ? candidates : await withUnaccounted(client, candidates);
+    const candidates = chosen ?? (delivered ? stockFrom(own, delivered) : []);
+    const sources = await sourcesOf(client, candidates, isSender);
     for (const { id: lot, record } of sources) {
       const positions = wanted.positions && commonPositions(wanted.positions, record.positions);
       const taken = items.reduce((sum, it) => sum + (it.lot && equalBytes(it.lot, lot) ? it.quantity : 0), 0);
