@@ -286,7 +286,7 @@ test("pages write amounts, quantities and dates in one notation, and a history n
   await devnet.run("part create RIVET --as mia");
   const { lot } = await devnet.json("production lot import RIVET 1800 --as mia");
   const { purchase } = await devnet.json(
-    'purchase create PO-2 --from Acme --line "RIVET=1800 at 10.50" --as mia',
+    'purchase create PO-RIVETS --from Acme --line "RIVET=1800 at 10.50" --as mia',
   );
   for (const reason of ["Brittle", "Rusty"]) {
     await devnet.run(`service recall create --lot ${lot} --reason ${reason} --as mia`);

@@ -119,7 +119,13 @@ const CORE_CASES: Readonly<Record<string, StateCase>> = {
     states: { OPEN: "Waiting for an answer" },
   },
   recalls: { viewer: "ben", command: "service recall", states: { WITHDRAWN: "Cancelled" } },
-  proposals: { viewer: "operator-0", command: "governance proposal", states: { EXECUTED: "Carried out" } },
+  proposals: {
+    viewer: "operator-0",
+    command: "governance proposal",
+    // A proposal that has passed is carried out after a short delay, which can end between two views.
+    includes: (it) => it.get("status") === "EXECUTED",
+    states: { EXECUTED: "Carried out" },
+  },
   purchases: {
     viewer: "sue",
     command: "purchase",
