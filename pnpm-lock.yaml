@@ -268,8 +268,8 @@ importers:
         specifier: 0.0.23
         version: 0.0.23
       sax:
-        specifier: 2.0.3
-        version: 2.0.3
+        specifier: 2.0.4
+        version: 2.0.4
       shamir-secret-sharing:
         specifier: 0.0.4
         version: 0.0.4
@@ -384,12 +384,12 @@ importers:
         specifier: 5.18.1
         version: 5.18.1(supports-color@10.2.2)
       node-opcua-client:
-        specifier: 2.193.0
-        version: 2.193.0
+        specifier: 2.202.0
+        version: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
     devDependencies:
       node-opcua:
-        specifier: 2.193.0
-        version: 2.193.0
+        specifier: 2.202.0
+        version: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
 
   packages/importer:
     dependencies:
@@ -482,8 +482,8 @@ importers:
         specifier: workspace:*
         version: link:../engine
       age-encryption:
-        specifier: 0.3.1
-        version: 0.3.1
+        specifier: 0.4.0
+        version: 0.4.0
     optionalDependencies:
       koffi:
         specifier: 3.5.1
@@ -585,8 +585,8 @@ importers:
   packages/services:
     dependencies:
       '@aws-sdk/credential-provider-node':
-        specifier: 3.973.7
-        version: 3.973.7
+        specifier: 3.973.8
+        version: 3.973.8
       '@fastify/cors':
         specifier: 11.4.3
         version: 11.4.3
@@ -624,8 +624,8 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
       sax:
-        specifier: 2.0.3
-        version: 2.0.3
+        specifier: 2.0.4
+        version: 2.0.4
     devDependencies:
       '@types/pg':
         specifier: 8.23.1
@@ -641,8 +641,8 @@ importers:
         version: link:../core
     devDependencies:
       '@informalsystems/quint':
-        specifier: 0.35.0
-        version: 0.35.0
+        specifier: 0.35.1
+        version: 0.35.1
 
   packages/standards:
     dependencies:
@@ -668,8 +668,8 @@ importers:
         specifier: 6.3.3
         version: 6.3.3
       sax:
-        specifier: 2.0.3
-        version: 2.0.3
+        specifier: 2.0.4
+        version: 2.0.4
     devDependencies:
       ajv:
         specifier: 8.21.0
@@ -743,7 +743,7 @@ importers:
         version: 6.0.3
       '@preact/signals':
         specifier: 2.12.0
-        version: 2.12.0(preact@11.3.0)
+        version: 2.12.0(preact@11.3.1)
       '@simplewebauthn/browser':
         specifier: 14.2.0
         version: 14.2.0
@@ -773,16 +773,16 @@ importers:
         version: 8.0.4
       lucide-preact:
         specifier: 1.74.0
-        version: 1.74.0(preact@11.3.0)
+        version: 1.74.0(preact@11.3.1)
       occt-import-js:
         specifier: 0.0.23
         version: 0.0.23
       preact:
-        specifier: 11.3.0
-        version: 11.3.0(preact-render-to-string@6.8.4)
+        specifier: 11.3.1
+        version: 11.3.1(preact-render-to-string@6.8.4)
       preact-iso:
         specifier: 2.12.2
-        version: 2.12.2(preact-render-to-string@6.8.4)(preact@11.3.0)
+        version: 2.12.2(preact-render-to-string@6.8.4)(preact@11.3.1)
       three:
         specifier: 0.188.0
         version: 0.188.0
@@ -888,8 +888,8 @@ importers:
         specifier: 5.18.1
         version: 5.18.1(supports-color@10.2.2)
       oidc-provider:
-        specifier: 9.17.0
-        version: 9.17.0(supports-color@10.2.2)
+        specifier: 9.18.0
+        version: 9.18.0(supports-color@10.2.2)
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
@@ -984,60 +984,60 @@ packages:
     resolution: {integrity: sha512-snOYQEV3H6J0CRcrIFXwMeDs+KhlCV8zBAW4bcupCE+JpxqaOE6OhGPQP4Q+xUH3sv7Gv5ZfMnJR0bfmmAtgrA==}
     engines: {node: '>= 14.0.0'}
 
-  '@aws-sdk/core@3.982.6':
-    resolution: {integrity: sha512-GI6ygkD4EmBV9tYnzYBP7pa2wFqH1DoxMCIsiLEPhxAxpNN+nMx72Do5cxtPEoMC4V2Rze9C7eDMsUc3aI8sPA==}
+  '@aws-sdk/core@3.982.7':
+    resolution: {integrity: sha512-NNyc06K7obJ2HlfgDnmh7shPwE0GY58mAHzEpNF69UvV3skE6ms6cTpYG/7lfCzIUOhqOkuvp/wPbFfm0XxUMg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-env@3.972.96':
-    resolution: {integrity: sha512-k0nk0Wzy1sNlzWHsTxHo8cppi6jisNKe3YzsrVkVfmKNUihZ3Bqd8//6jWQIB4l77r7J1nxvgdXEXlOQK6qDog==}
+  '@aws-sdk/credential-provider-env@3.972.97':
+    resolution: {integrity: sha512-YITSIADDveO2ioQwUIQEHa1k6T+eYHV5yMp5a5p48B84HaikX173rDuspHC1PRYDa/83t7c3RyfJaR++BlTERA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-http@3.973.6':
-    resolution: {integrity: sha512-o1Wgt8rLxKW8yJ2pzp9H0NUX62xQhNnb5Yr/s/ZHRSukQ8IPVTnxH1tjPMVdOEpjgkr6TvCmBHvm7rT89HpSAA==}
+  '@aws-sdk/credential-provider-http@3.973.7':
+    resolution: {integrity: sha512-5VecuzmIvWgm2ju0hyNC+FqbH9FWc6Ip93HyHkd1UminXF5AdKJqgsv2rSv3leu7AbfD2qUjuAlFosGxAS1u7Q==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-ini@3.974.7':
-    resolution: {integrity: sha512-lN5IyJ1EIsbPLievIS6vmfX9M8/hR1GPTYP7BLcehD1Qu72bUV1qk/0iRoJvX8JhsvgzYhfx9p9PubO7O0F+sg==}
+  '@aws-sdk/credential-provider-ini@3.974.8':
+    resolution: {integrity: sha512-4jV8YA2id2v33IhpFnzs5GHgrof5+5/IP1FhO2pLdM7bwUtePmKOArTny/Aqx4sz+DaYPky14zM+bdVYO/rSlw==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-login@3.973.6':
-    resolution: {integrity: sha512-L4AXQP05IgkCGI4RU1PUNgGDMVOgJaogKiZf3EkTIj/7nTUUKPOh62IYLjY8eGfotUWtCV/hZx/dq/QjBflObA==}
+  '@aws-sdk/credential-provider-login@3.973.7':
+    resolution: {integrity: sha512-yQpLn/5QhDS2LmmbS8QnyvVGIqChoJApJRC4nCxZPKtslqiZfuob1eQGZyNU94zQFJZ4FFQI4Qpkl8I30cKB1w==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-node@3.973.7':
-    resolution: {integrity: sha512-2GBBtbToIiUj+yU1LLqAXHTTzAeEEFBYj4oF1Nh3TTft9yC41jxydsK8Z8FjADTgLJG47Yu6YnuTrzbaoOG1WA==}
+  '@aws-sdk/credential-provider-node@3.973.8':
+    resolution: {integrity: sha512-rrRgmi8R7LSGVUq/XIp5viwdaUvcpYqEccL7moxbQGtIk5uIA3w6Yh8VwwRq7DE79KWMUrYrypk4fPSmw7HeKA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-process@3.972.96':
-    resolution: {integrity: sha512-vggF57SpSW/zUXuEr1OniRZ3JpaWoTsV1KdibuQpqKJTiTR2WtiA7oHoZv/O0eeUvItNPfkWo/IZIdOXaTBUZQ==}
+  '@aws-sdk/credential-provider-process@3.972.97':
+    resolution: {integrity: sha512-TZNujn6C1SlwxrZqcAxBXhR8hi8Ra0rgidQGn34ymhpvxCBP8lN564K/1ot3+rUxl4NWFkF3ICflgAA3TBIoDQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-sso@3.974.6':
-    resolution: {integrity: sha512-GajroLmQuJJn94bC4a/FB3NUFiF6xwf7MtOKSKXJS2BrFNq6bPgjl2bpN+oJ9Mkv1TLkiMKiiEWerHzOs8bA7g==}
+  '@aws-sdk/credential-provider-sso@3.974.7':
+    resolution: {integrity: sha512-1OFeAXOuGqbNo7cPgIewkc/lshS1s6ToDptkh32hGOz18IMqHN/WZkgNhpsl62zGDyqT2tGBYWzJjeOwttv/3g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-web-identity@3.973.6':
-    resolution: {integrity: sha512-Qr7enk6QNBns++4BlkcOrvpoVAAMTwHU1Uly3+Oqwv6JAM9cZUOx9nISHjree0GW+1iTugKseQ21x1D2/MHiUw==}
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
+    resolution: {integrity: sha512-PXj4CVvhoCBq/V2CKyB424XQG9Zr4xJ+/SKQpPZbxUHTNoha6BxfZQAuYwH4Vhxp49ZsvQjOvVUpRq7H47s/3A==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/nested-clients@3.998.14':
-    resolution: {integrity: sha512-sTZh38925q8Xzv0wvq6/JGyWMb3yrPFOirQgNcSePVPEnBz8FSrZ1zHoYR7Jp8k96qGidLmwleW7m503YKZhgA==}
+  '@aws-sdk/nested-clients@3.998.15':
+    resolution: {integrity: sha512-/KSHX2RQ//Ic2EbeF2xA4+BtAb25yqKhuVOXMM719bWMYwjTw2raRXdXfJeRuIP510BWYug/p53RKazZvRYm8g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/signature-v4-multi-region@3.996.57':
-    resolution: {integrity: sha512-JJyu8YQP6IJjsVpSrcIA42/xqeGMPVxeG+nYH/xtj8lnB4ept8BQN41C95thYQ6kwNT/4SJ1GQWTAZq2Dl4G6A==}
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
+    resolution: {integrity: sha512-ZoiBnq9uX1oWbRznBEVeVjPUO1KODTN7c0Gy7HN6LFxXnMIrOgB9rP63PIK+TeOrVs/denufQ6MeYFGz0VHrcg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/token-providers@3.1203.0':
-    resolution: {integrity: sha512-svE8/yWahKmt331OrQxXTmXZ8oqpkMyVZtadnIzgpn6ij+/TWWnM309HO7jsY9mo7061DQ9AhxeuwtXeTgrpzg==}
+  '@aws-sdk/token-providers@3.1204.0':
+    resolution: {integrity: sha512-Jjgs2/JeQvu0NFiLVMunLGKyV7SSI8rgJ3Wz+4DAEJ9HENSdAkfhQ8/rKcI2zsG/fpi5fQF1xynJrPqKUrcQRQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/types@3.975.4':
-    resolution: {integrity: sha512-W4Zw3naj539QBD9iF8rg641VWvtOvAuJENnQniLHpkEg6mqhGAuXca2CmNxpJeKT+tXzroVTkdApUSbfugNgIg==}
+  '@aws-sdk/types@3.975.5':
+    resolution: {integrity: sha512-JdQMHItDRYGD3ZXnc2JnXpva/BMmhfIcE77fAudE9tMd3uLzu7XsdTrIVmt7IqPfZbOH72AUP2OpjJgL6LL+1Q==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/xml-builder@3.972.48':
-    resolution: {integrity: sha512-j/oHitL4WDWy+xCM9t8/UDdG08Sw/yL1HfUWn/wHoI4Uu9TqSu6lAdFuPB89hfm3JL1zx1pdhvdcuOppiuilow==}
+  '@aws-sdk/xml-builder@3.972.49':
+    resolution: {integrity: sha512-St73tR4tKlRK3VgYWdVrgjb4caraqH84ae8P9kagkSpTZ+L2jun1JNfDmH0cisZRGrQlfDIVn19UwxXLG57ing==}
     engines: {node: '>=20.0.0'}
 
   '@aws/lambda-invoke-store@0.3.0':
@@ -1461,8 +1461,8 @@ packages:
   '@iconify/types@2.0.0':
     resolution: {integrity: sha512-+wluvCrRhXrhyOmRDJ3q8mux9JkKy5SJ/v8ol2tu4FVjyYvtEzkc/3pK15ET6RKg4b4w4BmTk1+gsCUhf21Ykg==}
 
-  '@informalsystems/quint@0.35.0':
-    resolution: {integrity: sha512-IMCoGVKZCmbTLvvaZnAdpYj8xIIde+8TEOhpVV/lsljWPl9+OdsRoZv8PpvV7KYXyvDlUGfVEf9TPQ8GDzjmeA==}
+  '@informalsystems/quint@0.35.1':
+    resolution: {integrity: sha512-iE+akSuruV0OmJzE6M4lv4DrjO2zINyQdpSrTwCMfcjYMnCaJO+rc4KwM5KXJv/iWlzcX3KzB6sFe6BaU3vXdQ==}
     engines: {node: '>=18'}
     hasBin: true
 
@@ -1683,24 +1683,16 @@ packages:
     resolution: {integrity: sha512-8GB6VZwFrAex77/Mu3UBHhoTKxod8lc0yXxoGyhhyp9uXDLBVE4LoIQCJyOcQInmU7s7GcT0jqa3Vm7aTu7Xww==}
     engines: {node: '>= 20.19.0'}
 
-  '@noble/curves@2.0.1':
-    resolution: {integrity: sha512-vs1Az2OOTBiP4q0pwjW5aF0xp9n4MxVrmkFBxc6EKZc6ddYx5gaZiAsZoq0uRRXWbi3AT/sBqn05eRPtn1JCPw==}
-    engines: {node: '>= 20.19.0'}
-
   '@noble/curves@2.5.2':
     resolution: {integrity: sha512-3bU/EFdhd0MOqZOtnbY3LleUMT4ZFoGJxSWo8vZkmDnsxcQ3iUPHJ0F9PV6nQHo3RAaAG9VGy/OJYQUCk93meQ==}
-    engines: {node: '>= 20.19.0'}
-
-  '@noble/hashes@2.0.1':
-    resolution: {integrity: sha512-XlOlEbQcE9fmuXxrVTXCTlG2nlRXa9Rj3rr5Ue/+tX+nmkgbX720YHh0VR3hBF9xDvwnb8D2shVGOwNx+ulArw==}
     engines: {node: '>= 20.19.0'}
 
   '@noble/hashes@2.5.1':
     resolution: {integrity: sha512-mhnBGOEFngMqupzVZ3fN0kiDrb5SMM9mXnG3FE4FlUSR+wRlaUr1P5GGvTc7aaiZfW5ZtDwPMILuy7IyNpIE4g==}
     engines: {node: '>= 20.19.0'}
 
-  '@noble/post-quantum@0.5.4':
-    resolution: {integrity: sha512-leww0zzIirrvwaYMPI9fj6aRIlA/c6Y0/lifQQ1YOOyHEr0MNH3yYpjXeiVG+tWdPps4XxGclFWX2INPO3Yo5w==}
+  '@noble/post-quantum@0.8.2':
+    resolution: {integrity: sha512-3E0/EBsEeqPSJJnksi9d7wSoDEcQn1wQDcgFtj7oNedjlJ/4dGXWcSWjueHEi96QrS6zqS0ZZmpwHbKeDWWUEg==}
     engines: {node: '>= 20.19.0'}
 
   '@octokit/endpoint@9.0.6':
@@ -1964,64 +1956,151 @@ packages:
     resolution: {integrity: sha512-YtXR0FbDtjHuNGvWXD4HFE7th5xYwG67O+ApDH/FZsjj5MOrWHzDvqwZ1vm6uFUJtMAkUDcF6VMPGOJ5gnLyUA==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-asym-key@3.3.1':
+    resolution: {integrity: sha512-yr7jbuj0mbl4MNORMhDyZBpf6IKjzOYs6bhZE7aaDYbM7YHmHJxISC94YBzgQRZh8IkX1CSVHDOMLaNnNkVVYQ==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+
   '@peculiar/asn1-cms@2.11.1':
     resolution: {integrity: sha512-Bk+oatE62dW0Tzzpfk6vdQxfGGEfvuGdWgmijnKjcv7HqZCJISs85z4zw2uDArrk+R1Oel1wts/BBl7HHrtAcA==}
     engines: {node: '>=14'}
+
+  '@peculiar/asn1-cms@3.3.1':
+    resolution: {integrity: sha512-+/ADEyx4pDYDMF8RjOlqj0eTQ2tj6xT+ZJ6yf2th42DFQmTz/GpSK1+aUQ56l9iGgdP/kbxmc4vSJc8vxg18yw==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
 
   '@peculiar/asn1-csr@2.11.1':
     resolution: {integrity: sha512-KVfbXaKng8886/tOPG55t5K1XkTkGbR4amjIJzytXWobFU5nZgw/sKnSpa1hxP17nUSsrOF/7Mt9WUYeyLsi6Q==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-csr@3.3.1':
+    resolution: {integrity: sha512-C68rx0m4JfXiCIniGN9Q6UmtTTXHd3qYLwpO47v4b5BhHeRHFC09W6/pr9Z8Ru3AJ/RT582cWTF7aKFoUH6dmg==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+
   '@peculiar/asn1-ecc@2.11.1':
     resolution: {integrity: sha512-7MSNji77fQa/oN3WAfwagMy8EoJFg50sW4hZ1dtr0zU1BSugit0I2DGpIdPhvkNplopQhz5bogxpn1077eaamA==}
     engines: {node: '>=14'}
+
+  '@peculiar/asn1-ecc@3.3.1':
+    resolution: {integrity: sha512-YmnW2TG4R2ivWG2xbr7Y9LvHREqCAlbu21UOTgINRr93OQEej8DwZXp/5ySCJQ07/T+VGxK9FKhVrJaRfzYPSg==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
 
   '@peculiar/asn1-pfx@2.11.1':
     resolution: {integrity: sha512-2SN2z8qkc2hk/GgTYA8RN54wtsCDZShg9gI2Mq1vLhdj1adcv5fhTbiEmExZUaAMqlizxiEpULQDfHM5iYtn1g==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-pfx@3.3.1':
+    resolution: {integrity: sha512-SSmYZV31ulueGi2N6XZNtVEPfx5P7AY+VoqcOys7sRm3fKIuJ3l73/TDuO7IGP5Q4ZkNJQ7LN9B3VHx+TpeoQQ==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+
   '@peculiar/asn1-pkcs8@2.11.1':
     resolution: {integrity: sha512-HqsSrnpQghRp9SM9QSmR6fa4z/BNktnKq7928+oq4qF0VAnuHZ4cyePKvcxh9fP4taBCP/WHNItlVNsYaQm2qw==}
     engines: {node: '>=14'}
+
+  '@peculiar/asn1-pkcs8@3.3.1':
+    resolution: {integrity: sha512-g2HKJbEdpQR3n4pSXIWbeYuIKXgLjmjhzqeCw/v8i1WyQFU7YIvVVdvbQdXYGXuqD8rkCExRsTwxEFD5Ug05yw==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
 
   '@peculiar/asn1-pkcs9@2.11.1':
     resolution: {integrity: sha512-OHFkTg8D2zYafILqFE4KPbqX8srpvd3diGDc2h2cduumawc765mOHGcuFMGvLWlL2bbCMWMmMSCtlXptsOuiPA==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-pkcs9@3.3.1':
+    resolution: {integrity: sha512-Qapb1QFP6V3DC+r1BTFZZ26yxL70jZvZXNowzKMCIPE4kTdfb3mUFpA+mz4WSUm88mj1EoePjbn6oMmE4+SP1g==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+
   '@peculiar/asn1-rsa@2.11.1':
     resolution: {integrity: sha512-6KwKGjulF489CpidZqkogNgLj6oGzgC4BL2FClM8PuJQ4t5NqT4q4a6A4vrSxBIBhMnL8hGYkLOpbVw0Vq38Tw==}
     engines: {node: '>=14'}
+
+  '@peculiar/asn1-rsa@3.3.1':
+    resolution: {integrity: sha512-d66SCkPKha9JXcsqex1T/VGeS7Dz3C1LICZDBPV91bSPzGEuBty/crDPeoik/zy3J6QV71cUFEyeX3Mr+cP9qg==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
 
   '@peculiar/asn1-schema@2.11.1':
     resolution: {integrity: sha512-jaU9OaCcbZUdyXx9hMETZB9xoNmxTGjOGFqd3cOwKFkpKnyKd9WxF3uqj4PvX4cyOMP9bSdHg5YyML2qtx/d/g==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-schema@3.3.1':
+    resolution: {integrity: sha512-+cpFk0wtXUyDAz3b6E2FqZmHX5hfZTi95U8VJWL9kBmF9PCe98gRaycXToKM0DtItGo+/6KWHWJfT3Zxgndz3w==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      asn1js: ^4.0.0
+
   '@peculiar/asn1-x509-attr@2.11.1':
     resolution: {integrity: sha512-n7RKFrbTzt8pGBlZ90kmKEn1qsLTTyw7lrvHMK0xsA42kQugPk/GXYpNbEcl7DkkdVsU/one5UX7KQPfxLj8vQ==}
     engines: {node: '>=14'}
+
+  '@peculiar/asn1-x509-attr@3.3.1':
+    resolution: {integrity: sha512-iTC6WiRM+IcnpivdjPAJI83qLp4b+rdwAHJC6jyzgl34Pc/3+ru4oWc9x8WN4/uoRXiKnJAnhFOqKzKMcC7JMQ==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
 
   '@peculiar/asn1-x509-post-quantum@2.11.1':
     resolution: {integrity: sha512-yD/pxCQ97nzwF7MGAW4kRd1WVLiMPhD39HxOnAr38DfGFwbpVhPnMbq+r6WX0XUrxn4w8ulsTdUafwVl46igLA==}
     engines: {node: '>=14'}
 
+  '@peculiar/asn1-x509-post-quantum@3.3.1':
+    resolution: {integrity: sha512-G9SIesideWh27N3tqVw4YnMwxj+m3/ZAsF7rXQBeCAw+bc3NrYI1SSvQPlKjsA0VH895E5PZm0H8sS6dS9XgRw==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+
   '@peculiar/asn1-x509@2.11.1':
     resolution: {integrity: sha512-SXU4/X6B3FquqQAN6ARI0bFDUV7+L1WlvPEPMKzEMkstd2D7UyM0r93fv241+OjdhqAKYGx5MvV3gzZMAp0APA==}
     engines: {node: '>=14'}
 
-  '@peculiar/json-schema@1.1.12':
-    resolution: {integrity: sha512-coUfuoMeIB7B8/NMekxaDzLhaYmp0HZNPEjYRm9goRou8UZIC3z21s0sL9AWoCw4EG876QyO3kYrc61WNF9B/w==}
-    engines: {node: '>=8.0.0'}
+  '@peculiar/asn1-x509@3.3.1':
+    resolution: {integrity: sha512-Qgs21XRbBN3zAfpkh8bznzL/9oodapkL+ve4WXnUSYT5Zz9DIDeQBGaqA8gVvd7cKj77/vObKblqsuyxHpNInA==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.3.1
+      asn1js: ^4.0.0
+
+  '@peculiar/json-schema@3.0.0':
+    resolution: {integrity: sha512-G9dN0s7Znz2Uy1sGvTsiHYKoTYcoZyqUYj635F7R5pDh3uwunDBBH3Cf7+xZQYMRYrZJeBVuaZmf+Evkf0Zcuw==}
+    engines: {node: ^20.19.0 || >=22.12.0}
 
   '@peculiar/utils@2.0.3':
     resolution: {integrity: sha512-+oL3HPFRIZ1St2K50lWCXiioIgSoxzz7R1J3uF6neO2yl1sgmpgY6XXJH4BdpoDkMWznQTeYF6oWNDZLCdQ4eQ==}
 
-  '@peculiar/webcrypto@1.7.2':
-    resolution: {integrity: sha512-ktTSACRJ5WdpfjHjFT2EWJQQPacGv1cPCDfEbdmpAHOxdFiYqPe4lfnXGA3D8Dg9/0kHPYSvyRlgujIOVlTdvQ==}
-    engines: {node: '>=14.18.0'}
+  '@peculiar/utils@4.2.0':
+    resolution: {integrity: sha512-lOZ2eXlCrB1fnceaspfy+gSOj2A/zXAZdzhvdnCx+fvbzZ/OA89wD0Mwqr4jViA83K0wAld9cCYDr0qI7EgVaA==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+
+  '@peculiar/webcrypto@2.0.0':
+    resolution: {integrity: sha512-JvQXHq92+jj5Db3REr5cO/chYsaTOQdaBNXiUtfUreDibZ5iHpQDB6U5PZqJVSdSoOcjm0SOu84kmJlA+MyIBw==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.0.0
+      '@peculiar/json-schema': ^3.0.0
+      webcrypto-core: ^2.0.0
 
   '@peculiar/x509@2.2.0':
     resolution: {integrity: sha512-adpW58ySPQMOUPv8pTKT3RIyCFqfUFt8X05ukPdtkQToXDVr8dMtxuenik1yx8tNFTbpApWsM/Hi5SzlIx48+Q==}
     engines: {node: '>=20.0.0'}
+
+  '@peculiar/x509@3.2.0':
+    resolution: {integrity: sha512-DuIZPS5QvFfkJ5zcgfymMUuAOobue63hDkcNYJnvd6vUtplpwDSCiS2s8f1s31jQK+g9VIRhiCy4hv3kDoj5+g==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.0.0
 
   '@pinojs/redact@0.4.0':
     resolution: {integrity: sha512-k2ENnmBugE/rzQfEcdWHcCY+/FM3VLzH9cYEsbdsoqrvzAKRhUZeRNhAZvB8OitQJ1TBed3yqWtdjzS6wJKBwg==}
@@ -2788,8 +2867,8 @@ packages:
     resolution: {integrity: sha512-f3vcU7RXMwe4j+wyQuFDukdS7intYeaFXfvMf5SfnxjwCmCt3QafEGvrsQvOcyK9SWPyJGXlib4NzxMPKNa1Bg==}
     engines: {node: '>=14.0'}
 
-  age-encryption@0.3.1:
-    resolution: {integrity: sha512-bYgd7lxM7tEANmb9bXf7xTFB3Qpq+JGKinVSdFh5MV+t2fJJZSTdKhWkvXTFJQGysZd+K9Dt3F+n+4DKazXlnQ==}
+  age-encryption@0.4.0:
+    resolution: {integrity: sha512-lFC6t/wbMgCUxViNJH20ew7Arzobw/iSNHQUE3mlcQMqo5spdLY0/rWgeeERIAnfOZ/TAc4+nAGjGlClEEFTrg==}
 
   ajv-formats-draft2019@1.6.1:
     resolution: {integrity: sha512-JQPvavpkWDvIsBp2Z33UkYCtXCSpW4HD3tAZ+oL4iEFOk9obQZffx0yANwECt6vzr6ET+7HN5czRyqXbnq/u0Q==}
@@ -2839,6 +2918,10 @@ packages:
   asn1js@3.1.0:
     resolution: {integrity: sha512-HWYi1THkOqguCiO+vwj09ZkQFD2kKEsejYHAYCtX0D80WVdoDnvRc9IukXX/jeb0T9NRWJnRtqwdbHltnFjwXA==}
     engines: {node: '>=12.0.0'}
+
+  asn1js@4.1.0:
+    resolution: {integrity: sha512-kcL7adqQpfp+n+18Hh43X5bmN97JSULs26OpJSycfQA6pWXxxPUgMZc+SqfmB3im32zno+u2qxCd7fTJxVai+A==}
+    engines: {node: ^20.19.0 || >=22.12.0}
 
   assert-plus@1.0.0:
     resolution: {integrity: sha512-NfJ4UzBCcQGLDlQq7nHxH+tv3kyZ0hHQqF5BO6J7tNJeP5do1llPr8dZ8zHonfhAu0PHAdMkSo+8o0wxg9lZWw==}
@@ -3194,9 +3277,9 @@ packages:
     resolution: {integrity: sha512-TWrgLOFUQTH994YUyl1yT4uyavY5nNB5muff+RtWaqNVCAK408b5ZnnbNAUEWLTCpum9w6arT70i1XdQ4UeOPA==}
     engines: {node: '>=0.12'}
 
-  env-paths@4.0.0:
-    resolution: {integrity: sha512-pxP8eL2SwwaTRi/KHYwLYXinDs7gL3jxFcBYmEdYfZmZXbaVDvdppd0XBU8qVz03rDfKZMXg1omHCbsJjZrMsw==}
-    engines: {node: '>=20'}
+  env-paths@5.0.0:
+    resolution: {integrity: sha512-0R/+Z04qkvXUdZhYWpFJGN5QU6lZODOOrjky0ZPXoyf3k78xu1ZDkwQ83wjCIY6oJi+9BUdmYKJbtizLrlmq5Q==}
+    engines: {node: '>=22'}
 
   eol@0.9.1:
     resolution: {integrity: sha512-Ds/TEoZjwggRoz/Q2O7SE3i4Jm66mqTDfmdHdq/7DKVk3bro9Q8h6WdXKdPqFLMoqxrDK5SVRzHVPOS6uuGtrg==}
@@ -3817,273 +3900,277 @@ packages:
   node-html-better-parser@1.5.9:
     resolution: {integrity: sha512-z1I5UINMezJXYL9cH3h0a9KBth2G978gSLlfkpQ+CQzzVHVQy9gpARgm9eDsz1O4gn1HtgUqjdAIYxKFZm6uHQ==}
 
-  node-opcua-address-space-base@2.193.0:
-    resolution: {integrity: sha512-p4cvmlWsf334ScHFMDW8mF9eaQsz/qZwrwQnkf3VhlornsvxbZLvSmJkrjNhbpixB20XbjE/vHgSXQFsX9V+dA==}
+  node-opcua-address-space-base@2.202.0:
+    resolution: {integrity: sha512-baJ0DOphBMOPv8xRT3hUUKpBavum/IkzNZGVC9JB9qRMBOBt1bYN1SrwZAZhLI+Qyj3MAiBkQmMlmNxqtY1ezw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-address-space-for-conformance-testing@2.193.0:
-    resolution: {integrity: sha512-3fXcY90+g1B0ZvVw+Uahl2RcbISy1UwGxcd3/h9YxEsZpjmT1MIT3hpWv1WRucY8sjuP+o6YN5SMh6I7ilfk5A==}
+  node-opcua-address-space-for-conformance-testing@2.202.0:
+    resolution: {integrity: sha512-/tkAa5LQ3fQWrZpTKcuzuvBG9bZaRzCsrp8tacBBGnHawdg7TmHryuqxVvzcrBQprWy6+cNM6UVB1VzcX9Lwtw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-address-space-store@2.193.0:
-    resolution: {integrity: sha512-pFv9pqEcqF7YqaWmcnWGebYziVwvb5Bb32PFq427lIftuafvVDd02B5gQndTzim8o4sIrjg2RE0sGyAzQ0GMyA==}
+  node-opcua-address-space-store@2.202.0:
+    resolution: {integrity: sha512-RvhZB8Dowr99kZt0RtYUEc/euJD/DsjQBbTnn0NL2wy9iZrFGHp4gn501Wzq3Ssi15WddxRKq9Z0On5c2d8sFA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-address-space@2.193.0:
-    resolution: {integrity: sha512-zKMKUtxLBnHl853Ke93BFMRN2A1DhNnVEvS+U0MqztVErPZVufC7soOkxzKLPkqIaGo/vRR2fsaW8GTnuJA+8Q==}
+  node-opcua-address-space@2.202.0:
+    resolution: {integrity: sha512-d/hSsWv+h8CqIX0DF9p7XWHFxR6cQfIpnAEPBpJZDoZZVN9T+ND376noz6P0I//dQ0zJRotBWLzYIUHOkYtFzg==}
     engines: {node: '>=22.13.0'}
     hasBin: true
 
-  node-opcua-aggregates@2.193.0:
-    resolution: {integrity: sha512-7TwhaLzOvFO4ZmhpPG3J6oSgfEEvMbjWquYoB/eJdAYTONjaOJT64OzucdxF7no2eKZj6XAmWa5GZRCLritcKA==}
+  node-opcua-aggregates@2.202.0:
+    resolution: {integrity: sha512-L0YB34fprPiGR+2ZEuNJBOT6ooiIM/EPgx3ZvVioaSRfMm2OnFC7INcXGmu3lwNkUlknxAahRMJQzpl4/3R2FA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-alarm-condition@2.193.0:
-    resolution: {integrity: sha512-N/xpm8ba2cpnf9FlF0yv+BZTMSCyRM25FeuO0ZJIEq0eAoo1XH2NvXMuX5Km70LCDvW7ZpC0FWCV3ybLThsOtw==}
+  node-opcua-alarm-condition@2.202.0:
+    resolution: {integrity: sha512-NOecvi6g/sZKdIJFhr2OJzCMQK10ZT+heEQv0H5HVj5F5z1K8Mt/1h5XVfqhbEdyVjFd1z/GBMJQl7tuo65oow==}
     engines: {node: '>=22.13.0'}
 
   node-opcua-assert@2.190.0:
     resolution: {integrity: sha512-+0Lz2O5uA1+UKRH1WaErSZF+sGknKXZJvA5PiHbD52pvIx10HgYzIJj36yA+n7Fj847twJeXBiQsyOo8+JSe8g==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-basic-types@2.193.0:
-    resolution: {integrity: sha512-g+/cd0vHWF66VgvB8Oi6+O6ISrAFZtDwJmcKp/CYzejOGfX+CVB5eJHBry/LO89E3/hYaKBpEVq7rtyW+MUSiA==}
+  node-opcua-basic-types@2.201.0:
+    resolution: {integrity: sha512-2l49ARh5aPxfCKLRulmB1zLkxsusmce6L1Z63nrHmDylo9Bob6Qnt8H8dtAzZIjexuoHHbttRky7L7igNddAOA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-binary-stream@2.190.0:
-    resolution: {integrity: sha512-IcjARYiYi+jfst5+lUIf1QVja4tUGhuMmpNuviGZZC7WHNUDIdPbcEO8yYZSCgheMgJaLgoqgn8iAhGdFBOh9Q==}
+  node-opcua-binary-stream@2.201.0:
+    resolution: {integrity: sha512-eoqp6pJuAxjD5CfysPiUzLinXXQtv142jdB3t4YUhpdeLf8MqYkAd/KCVWjlskAGFEYJcjU5tDZNQFz6lkQNJA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-buffer-utils@2.190.0:
-    resolution: {integrity: sha512-OXzyL+NYG3AVQedWYhjYFL0e/oMb9e/Ck3wL58Q3nlOya1tbGCRq+AobHirZ376jMf2M1VIILZYp+FAUUCI2fg==}
+  node-opcua-buffer-utils@2.201.0:
+    resolution: {integrity: sha512-iqIIUSMSMuwGd/A0HsRVEfsoyojFmgp93XSBGMKQ84Oej4N7MjGqr9d9+tUF6lTc11YCZkIqwp03ARHBODSkgA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-certificate-manager@2.193.0:
-    resolution: {integrity: sha512-KXelluWwR0Qgs2e9NAO54AZHFaKNe1Rs6OrZH7sH+d8wa2Pt2QjwGsywr6wJUgI9dnp/jbyovt26SMqD5a9AXg==}
+  node-opcua-certificate-manager@2.202.0:
+    resolution: {integrity: sha512-8JmNXtk1mTfpn+DT1v4UfE1tfv6q33a1quY5Yy2Gfqy/obAjaYQgaXsqNcRMeBj4m0ZoOarpZH+6FWGSI+MJdA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-chunkmanager@2.193.0:
-    resolution: {integrity: sha512-oT1CeP4c9L95khPeEUj062UWHRxnjZqtmQ6l+SyiNslaSPz0TRPCDjOCkl45+i2+uJt93+HaSLv64vGF/qCU+g==}
+  node-opcua-chunkmanager@2.201.0:
+    resolution: {integrity: sha512-0jy78k7Ti08nHaV9d/dOYmyZ0qR83tFVWzkuXScrJ7Ux9FjXbS5UgKeAqU2fA0rI5um6CbS7wti+A4QJOZgsEg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-client-dynamic-extension-object@2.193.0:
-    resolution: {integrity: sha512-Ytvy2QFuqFHPArXy+NHiPlzzoKiVuoAvUgOsBjWFoeIeoSTsKROpmQ4wiUGabYWSLoF1vuNx1iMqd+OE8dnMvg==}
+  node-opcua-client-dynamic-extension-object@2.202.0:
+    resolution: {integrity: sha512-XM+xXQJRQuq0BmIQRQz6DBpY6NsSpuLpNYdTIMc3jYwcvNm/PO7qCAdMgE0Oh69sI0XE/79F0UcsP1W2Jq+KdA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-client-proxy@2.193.0:
-    resolution: {integrity: sha512-yMWTJhAEpMX5MbCKDngZCBvXsu8Q/HMgpw4zF9myEqEPjfWuCEjWzHOAe6hPkZk0xXeQ4WnO2Citg06VxuyYQg==}
+  node-opcua-client-proxy@2.202.0:
+    resolution: {integrity: sha512-vrLCiBEO3ycgzzNK0/utLKFcOeTj2dU83GOrYg3u3orshXmpVl8UgYEJ/M2qKw3sTTjIRpzch/d6KKnM+fh+hw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-client@2.193.0:
-    resolution: {integrity: sha512-FUwO/jQPeEjaz48TmvsTzlzkP1pgnOHoGOLVR5If723UliwrC1bHcyczfoF3j/hsSOtc1ST0TU3ggJ2u9/aScg==}
+  node-opcua-client@2.202.0:
+    resolution: {integrity: sha512-VFygVxmeQ7eTb6QhjTgCEdhzwRgpcZBtSyVfnWDTqd6wG2AmCqsaXSSwoqnoFlFI0kfujTn70CVFdLRSHEeWEA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-common@2.193.0:
-    resolution: {integrity: sha512-IWGI2FEUxPIgXFd0J/GzG1Xi/Kk2rNb+dYVwQHYStVd5vt4g7RAkoOOCGezkOTIPh50JMLHFOt1V755hHFQk5A==}
+  node-opcua-common@2.202.0:
+    resolution: {integrity: sha512-vb3X7rl6q6CIspdmBgloVT3AMgy7gYyi8+RkBqBSyCxXgqRpif2CK++NNkOWMPRq8NUfBhCSqAcqsVFaiT/AVQ==}
     engines: {node: '>=22.13.0'}
 
   node-opcua-constants@2.185.0:
     resolution: {integrity: sha512-0H/It463ZKlgzQnrsGGcskI933vGGPmf4zCyM5Hb2jmlrImqpnM38xZMBi7ZDHzK2abUbewA73GftStlubRveA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-crypto@6.8.0:
-    resolution: {integrity: sha512-IN/usHQLONDb3CteUDFpqGvx/R4GX7fCwRA+krYcp/ezOKM1dGzjsQELptxF6bIzmiI+1yIAT57pxuxtKj9vvA==}
+  node-opcua-crypto@6.9.3:
+    resolution: {integrity: sha512-lMNB3kwD29vKl8eAKLxz3jyUwoiXGUgvB9U/Q2QauP+Duu2jBXNdi6V2Kj4wi6ifGwuC4JmbIeGT+aJw8P4Ebg==}
     peerDependencies:
       node-opcua-crypto-web: ^6.0.0
     peerDependenciesMeta:
       node-opcua-crypto-web:
         optional: true
 
-  node-opcua-data-access@2.193.0:
-    resolution: {integrity: sha512-kOBSWLA5oGKrT37k9sLO8To7ysONrQFQ+wGk4bQ+PeepXcnLCgr5dXAixrIcdPYN+dJhFPE/HOoHgy2dpyfZmQ==}
+  node-opcua-data-access@2.201.0:
+    resolution: {integrity: sha512-mmXGU/JJfMlIhPomdEaeS3gi4eP4qbCieE6dtsFFUfHnWsXkAZ+LAqWx0YLB5jDO7OVDln7ljdYd4y+TnbjfVw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-data-model@2.193.0:
-    resolution: {integrity: sha512-YoMirtgYZbAGSGTW2NNqXnROsziP1aNGsVzqvo0QEL3uXBjsAisCGmhBDSsJBZQyf1w3pks8pM23G9mY6lPaIg==}
+  node-opcua-data-model@2.201.0:
+    resolution: {integrity: sha512-ytrGPEVcn2qE0C+njzXdpfwFluGTUXLCAMMnMKQrIWQRigOA+FbV/htsvpcmckP59Rjq0LyGfhn8lhbNJKpGcA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-data-value@2.193.0:
-    resolution: {integrity: sha512-Uln6eDflR/kTMXsdxlqHOqgrMcaLpembR5FQ8e4LBLEM7vKgSh1rM//dzfTTECcF4OWP18G2BL/EQUI4Bk9XuQ==}
+  node-opcua-data-value@2.201.0:
+    resolution: {integrity: sha512-4weJvAlRgEysbdf/Sb/PHemwuFAs+WSUfAIQ0GElC8A7f2iRTRNig6xEacwycj28jnLUAcNpNHR4mmTMatEDRg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-date-time@2.193.0:
-    resolution: {integrity: sha512-7Mj0EXUvDlCg+ag5B0xepsZwsDv8RwKPxFlR9IsKgL8EjeJv+/86nj9NK5pSTjBJXfGh/cBXckPCZ9S2kqrzLg==}
+  node-opcua-date-time@2.201.0:
+    resolution: {integrity: sha512-eDDjuH5KNetev25jMm+5rvFXeXVcel6Dr6yTxye32QSaOe/YQhtWNpkvgaTY/mUCZoMdk3m8e7GbSb2O+XTdDw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-debug@2.190.0:
-    resolution: {integrity: sha512-J+Mjgt4nZnjlmUDPAalwd125i3HtWxyajPfVr8CXenAgv5H6pUvyqYLBdRpo7y0pouSHXiEVhNoSlaOxNNesxw==}
+  node-opcua-debug@2.201.0:
+    resolution: {integrity: sha512-ifp5vwGMg5bbTKkXk+VNkRroqC3iMIbH04UtdYplGgCLeUycPvTGzf0QEXs8ZVlLk4G33Zi+QK6462DRwgWTyg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-enum@2.190.0:
-    resolution: {integrity: sha512-3Q1zlTceYln6BZXGtz5MEemA05MnSmzRrLUCz5V+ZGLiBfnAb54j1B58G/fp4Sr/baKn6HIq4Z+4ls8u1qriNA==}
+  node-opcua-enum@2.201.0:
+    resolution: {integrity: sha512-suCxza015x9F3AfZdQssb0mMvndE6rvM1bpR9SuguUFh85NfnIxPRtEPnWZl9siTKUzMC2OIkpRsdRYBaH86rQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-extension-object@2.193.0:
-    resolution: {integrity: sha512-RVG2zQA5pRYdNZaGxXzjHhbLn4Ql6cRkSkaqlwpiojbJv9k2bvIAOVxLtqVR8Ln3RFU+CC6Vwo6FDFpAxgufLw==}
+  node-opcua-extension-object@2.201.0:
+    resolution: {integrity: sha512-Sv3ZQt6uGiWosoty/OIRcuFAimzqg9Atso54Boqd+T2TpXaLIFTw2uFp9rsNy3JfrFGdoTTQMonXSCdlXLUwog==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-factory@2.193.0:
-    resolution: {integrity: sha512-dLHSKD6NBYoQwCPlSEFM4bMXF2D3futKZavlEHJ5kWFN8AzjQ65dWnXHb3z7adEJ+DP9Y4wKdCtj4V9EOtZNCg==}
+  node-opcua-factory@2.201.0:
+    resolution: {integrity: sha512-PdnoSbkgUPPvlKT/PXNlqWVmCCZTBWFC8zXDCAZBJK6JP9BqueLKs6G/8un0m4412qgNz7maUrA9WwRRo2lPmw==}
     engines: {node: '>=22.13.0'}
 
   node-opcua-guid@2.190.0:
     resolution: {integrity: sha512-t8ohomijzOh4hbtbqnwwa+qVtlGqiNtRZPq3gvVdCzyXXxJ5bRDtZSht2phvU9iv+ZdczrQ/ECp3bbu7wjSfSw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-hostname@2.187.6:
-    resolution: {integrity: sha512-zTLtwnmFTduEeIjaTc9xRNWEPODvDm8CGajQMMyFmpCABIrd8i8cps9YcIU5ZJLite5aS7WsW1K8y1VeQDg0kg==}
+  node-opcua-hostname@2.201.0:
+    resolution: {integrity: sha512-S5UOP4+6lCERZiF2B1uQA2CYFYsauLrfDlegXRPWZPqs/50WDLHy/UDYDzS/oZG9fjoe0JzTRnrroT6y8kRa+g==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-json@2.193.0:
-    resolution: {integrity: sha512-V5LUdt/Re0Lqgx4pViTLmpS50082+ofR5U2P4j1fjZbmy54rJ9inxNbK6Ul5G/c5uiS9wNKqdG/TcOaP+iXAJg==}
+  node-opcua-json@2.202.0:
+    resolution: {integrity: sha512-xkwXNteObsASxTriPHSWrDgDz4gQhLHoqqh7XPhVge5W7fg8AH6B2INGy6MbMEyq7P8R27CtTW/HRMXtHtGh/A==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-nodeid@2.190.0:
-    resolution: {integrity: sha512-x7Sm2mBAaz8u4I4wSzxTb3ZIFTfnWFlU2xMer9/hNj/5vsJvXMvgk+lP5xJgVwLFigiZSx9y6bca5P93E8M+ag==}
+  node-opcua-nodeid@2.201.0:
+    resolution: {integrity: sha512-gkDYfyJs49Z7z8vFkRu0pLjer3XcgeHbDjCN4xnYhn2DI/ToQn41jCWqp7t43vWhJyXVIvhrCByXcULoU/mEsA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-nodeset-ua@2.193.0:
-    resolution: {integrity: sha512-5/VSp9AB7cQdCuHm7ixmapwT30WOXrSx8AU4/ifOt0pW2lDs0QHYeBm32jqIDhzTTAa+zPrmR5qgLR/lf04Nzg==}
+  node-opcua-nodeset-ua@2.202.0:
+    resolution: {integrity: sha512-es5TR8eT2VmRBhK1YrXfZrZOrTxvj0yCinyOCEapX0G3qQHzz+8PIhUJw0zrO+R6V91E/a2eF/IKESBrUYk8Ug==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-nodesets@2.189.0:
-    resolution: {integrity: sha512-SU7o9cjsuFzMLeUo0Z3NHU9ilCbEx3psxQPxlge6CreZhIE0eceYovGdvY+Lj+zgCr14qUV4XkKmVlm5qyvX3A==}
+  node-opcua-nodesets@2.198.4:
+    resolution: {integrity: sha512-xcLuHrtFr6v8UitP0MIvY7AymjddcD2oR3tquTM9CWLmlntXXxNOHl6BvGl4pyEmd82wBWcFce8WP+ABxZib2w==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-numeric-range@2.193.0:
-    resolution: {integrity: sha512-45fpUBATWrZ1xyhNV34glk16ktNTQNCGuar8kVYIfrYkIZmoDg4JYdjsu0vTPclTbzPaQYCzxWVkBhecYZHjDQ==}
+  node-opcua-numeric-range@2.201.0:
+    resolution: {integrity: sha512-a2ICu7iYUrUIv4BJaja77kD3AFzal5CWZ29dYQLSdw2p9nxIXcyOBvX2NkC5q/tBGBcymT7Kb2WQsUmIwacAQw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-object-registry@2.190.0:
-    resolution: {integrity: sha512-2/UbjQqF3CGJwjXI9ArwNVlOfKaP1j7GDlJla7Et3fc7oQkkPtiiUF0SamocHOzP+ThTUA3kZJVUjAab+WHKog==}
+  node-opcua-object-registry@2.201.0:
+    resolution: {integrity: sha512-IJ/MgOP0+A3Vow+3r+2ZwMsfQpnn80UhAWhw0y+DXD9AqVRv+N0I7xAS1dtMn3iq/xRsn1UizHWxPHveWVcxpQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-packet-analyzer@2.193.0:
-    resolution: {integrity: sha512-Rb0hNvTWHQ/gQxK+vvFIoxWPBQfsibQt0+FjfHyfVRpaxqZa4jtFNc+i0G5ptZRMJruw5qY45Hb1TUCiDfzr0Q==}
+  node-opcua-packet-analyzer@2.201.0:
+    resolution: {integrity: sha512-be+P3SQwFHwLI1n16aDyHqzBbW3r+4gGlWGEholBlm3s3xRswlgqf0TqFF7DyZ3RWRdXiHBU/r80D7SWR9q+kg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-packet-assembler@2.193.0:
-    resolution: {integrity: sha512-A6IjJxkZeMP0PjaaBkj5xF3tp5mucYfzC7P7cLAFmOokfenCmwICTYRN5YkvZwX3U3SDUiVM9cG50C1sJNtojw==}
+  node-opcua-packet-assembler@2.201.0:
+    resolution: {integrity: sha512-IDldtF4HH1x27Dw8+1ESQ8h2cJCEaEYGl6cT8gRPDRRjMEv9wKa41sakcnOnTeSqoQRkGavwpx5prXL+Nlllpg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-pki@7.4.1:
-    resolution: {integrity: sha512-zxfhg6YxawotC1AwLTVMQzz7qZcrkEw8sgJ9ZXe6xjY+Mplfl5qRLy/cPEV33KKB8R5VRRjDgMV4Ltgjv8aKZg==}
+  node-opcua-pki@7.4.8:
+    resolution: {integrity: sha512-wEKvx5US3ChRcVSrnxVfjYHq6V8eGden4WwASmKi/owy7s/UYLi9cZ9gXrb37ZvvCyOU/8uXq8bHUqMQmzVsqA==}
     hasBin: true
 
-  node-opcua-pseudo-session@2.193.0:
-    resolution: {integrity: sha512-MgMB+HRfTBR1FStiDPx30+DjPOhB8b9JdqfEqjfBIPn0E9eiSB7mPC338oxaed4rhuFSRdferWMHQbMbAsZKnQ==}
+  node-opcua-pseudo-session@2.202.0:
+    resolution: {integrity: sha512-u/WqRjkFq4By9kU6hkCo+5/krL9YlRCYJ7hZ7M6GgmegVqJYh2BVGkV3jF3onBY0OHXZsLmzRKp4favCdKtXgw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-schemas@2.193.0:
-    resolution: {integrity: sha512-XQ5cSH1spdYlaJtKKvqgLs9qCxVE0W50sr8NIzmbxb8pxLrA7KCqInJny2dK76lBqVrUhTc8Lts0MC9cQ1OGfw==}
+  node-opcua-schemas@2.201.0:
+    resolution: {integrity: sha512-D+q1OLLaYLFS7CPZM61rH5cMjTiKFCDkhEjUt8lP/lDGOt4DmPhfBt3cCkw4hjjHwhMiZm+rGV2yn4+LKCTzkw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-secure-channel@2.193.0:
-    resolution: {integrity: sha512-uxum85ZIx36O++etUTdTPU0KzXyHE0ev8nL6zKFMJJlthxr00cOGqeXU+3JNJuVWg94IoegOc3FZArLBiIeEvw==}
+  node-opcua-secure-channel@2.202.0:
+    resolution: {integrity: sha512-QYk96kXtVFA4q+QRBDb4Zce81WOw+84df7yUYOeBT0LL8ANEHEOxPkMuYo3EJXVnDp+KBXM/S6NJY5x3opIq+g==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-server-discovery@2.193.0:
-    resolution: {integrity: sha512-OhwXMw2cgB51BHt8t2jVMOnp9KUnMKY+qCFLsUlbL2jHO1/qQYuEoPCT0/jRTVlR5yp3Iz7GWTovG/4PeAoZVA==}
+  node-opcua-security-ecc@2.202.0:
+    resolution: {integrity: sha512-Dsq4wGKdFfx9U1tWR4RIyUU3fcRR39N3GzEnJkLiQtT5oWa5uuN0Yqc/Ncybnw7n0NlmtQeu+HqHwAfgKh/7TA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-server@2.193.0:
-    resolution: {integrity: sha512-+vbikPzJGOivIxTu4afOtApJbSsVJp1gi+ZNaVRoxFWiyFzlVlH4YIzX5n2liUB8lBnpUnzgZwexOmkvygnoKg==}
+  node-opcua-server-discovery@2.202.0:
+    resolution: {integrity: sha512-4oq+/A5JLkeKhJyqIlSwUglXaiaphv/OZVRpRgmS6HcIS8EcYd7aVy3rTkxWRIwm+MVnLMQEkV7JM+ujc11oEw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-browse@2.193.0:
-    resolution: {integrity: sha512-92X4Syg9Kppx71z5wSJqiC8KEu4CzLcKHJA9UyOHxWAG8j99EQAx+kzJdnroz/RCTRiLSXPMmTSyi1O0+F2WFA==}
+  node-opcua-server@2.202.0:
+    resolution: {integrity: sha512-nac7AVqmUhGhpG3uTCrYmp/an1jw+eqSj9CIbTgyvToCRyGrQL8qHTo/yQS3pRtev1ifQiNcCuxp4JbvUmCNJg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-call@2.193.0:
-    resolution: {integrity: sha512-ksGZFmO3L9M7QfzC531FlgCFz3SIdtlxtlN++4VNanqf7IGMx3CBWBUIOdaKCz5qCWs/HjjcOoGeeD38QWeECw==}
+  node-opcua-service-browse@2.201.0:
+    resolution: {integrity: sha512-f6b7ViLtTIBXLPNTYLLA/6DaeF2ReCWSJo32vXxUpGBOT28EEYxfo7QenmJE3LoJEDsI4973wEW9RBNI8iJYfw==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-discovery@2.193.0:
-    resolution: {integrity: sha512-Mx6Y7wsVxfL69NAFpPBTuepqigd1QtCpwFR5Cl5ICVbpNeuidZtoRg9BFe1rgSPjsqIIvF1POtCG73nIOQGbvA==}
+  node-opcua-service-call@2.201.0:
+    resolution: {integrity: sha512-2NQisf5nFUsYEGkb9jbft1+dl215kyWrTiGYfMW7/x+cGO5AFCWJisBKCU48hU7p7k7u34RXX5SQ6KdY1zcBdQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-endpoints@2.193.0:
-    resolution: {integrity: sha512-3ZLPm9J6OFsByJCasuvwl2QRXf+emx5qoaw3mg1dJZA/R0rj2uXO0uJKxflBhXyJFAImixnjcCO+dEuCGf9tlg==}
+  node-opcua-service-discovery@2.201.0:
+    resolution: {integrity: sha512-upCprPtd/7JCz/2xAZwmF62nHGGIyozWVMYz8Myc7KDxqjwgebPBCbB76Wv02CKlBWXMRHZiBNt4ydbHpGC1Bg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-filter@2.193.0:
-    resolution: {integrity: sha512-wNs3FtWA1HikcWG4rmX6lbvefCFRiJZRU+U3BLonv0WdZV0f3//t0zOezh8kEeP3zMJ1rov/2pVG1RlYoYqY/g==}
+  node-opcua-service-endpoints@2.201.0:
+    resolution: {integrity: sha512-6JNEHzsIVhv2jLOVIxM72NP8In2u35aFUgZWEsqzNYxdbHBiBCBTobQ4IKY4DbTy41LvFnvgS0TGkCaYJnu1iQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-history@2.193.0:
-    resolution: {integrity: sha512-4zsBktBYv/jujfZZdg6x0sKTAGcQjHzOfrUXRkrU3tBWnJejdxT7vEATpNiLMAtuhgLBH8C8YOWnjHUxlv1JVg==}
+  node-opcua-service-filter@2.202.0:
+    resolution: {integrity: sha512-2VgtRWvYYKouz2j/3uh3aQbrKdhfmoAQXirEST/X9mpeFTgGdUFjBEmDmdOqtUpZnSroEA2FEy9r6n1pmOzklg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-node-management@2.193.0:
-    resolution: {integrity: sha512-BVGFKWHh7sURVaUdpeDNMExMiYUlh0Axa4mbO9LmdaCyjJi1f5FWm1+e12QSLght9JvfRI8ZmCN21kCZO4pcZA==}
+  node-opcua-service-history@2.201.0:
+    resolution: {integrity: sha512-dbmV9xy3cWpBUR+aKtnes81MkEf79z+eV9bmP252goyrZaI1K6vmrhGsXGhU++b7G6Xju0yhMnntoiEPt9TH1w==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-query@2.193.0:
-    resolution: {integrity: sha512-l47CQZVP/7QRjTeeAlKmQ0ezC5jExWVBE/cK1O6uUkgWhCr7gCQV2W+pggJQSvOWrgOIf9rHKqo890SuKDM4HA==}
+  node-opcua-service-node-management@2.201.0:
+    resolution: {integrity: sha512-sPu4A8yUXfpAcbt851Uu4T9WPGCmyzpWxqi8IVvG1aA5uU//yfHks0PM01noV1bJNb0z13g3/shr+S4A9G0zPA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-read@2.193.0:
-    resolution: {integrity: sha512-SA8elwHRHCbwUouGx7xH63HfwxwWwu5xVpqQ44Wq+2lIQrxSnTfsckeItyRwC0yWZAx9XYzq7NXf02iyWsV1OQ==}
+  node-opcua-service-query@2.201.0:
+    resolution: {integrity: sha512-sR1VY3QFk94dHxfoZH9SXNMvAZHIAIKhyx7B0j5Fd9JxLCh/UBWwr4sc5Trf5/fzOApS4htRjoooRi6regAJqQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-register-node@2.193.0:
-    resolution: {integrity: sha512-7QioYnYCfeVXkukO+sAN8f1G3ixxa+SjzKovN4akLviAUOQAbzuUec4kL04azxUn0++cM6XfJpVAqKnDV/u1eA==}
+  node-opcua-service-read@2.201.0:
+    resolution: {integrity: sha512-cIij5UhtjiCYpw9UWw5KOLTfq9iL/oqtn1wrXu/9B4zN74mY0MvjlJ+xYD15LLRqC90T3OuQyNKmpn+D8qcAVA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-secure-channel@2.193.0:
-    resolution: {integrity: sha512-4B3BRuqvcn5TONQE8VlYzawPt9zqCx2NLalgeKbMChGyDB//uzITVHZK+JhI4wn1S9sFNjDDrETxmo4849RtCg==}
+  node-opcua-service-register-node@2.201.0:
+    resolution: {integrity: sha512-NsqIThgSkQ2BEnThTTSvhxgoKESdtw2rd6G+UxBUbAi9pPGDozGAtxY2eAyaHVWKe1hDBP6md7skfkNk2mwSLQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-session@2.193.0:
-    resolution: {integrity: sha512-AuvxBO9Ug084+fDdcdXTXXuiJx12h+V5HsOhaNDhjRWLHKocElQhAMil8PJeV4KLez+cNxyWrE0m23l2hIfszw==}
+  node-opcua-service-secure-channel@2.201.0:
+    resolution: {integrity: sha512-/adyU+JeP7DGQUCF3GnsTrgRK8wh+nv7eaYkqCz3oEuI5Qza0lhTzNdUj1q3RtD7WEGgKdTRf1baS8uLniQYbQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-subscription@2.193.0:
-    resolution: {integrity: sha512-D7rXNrI5INA1p+WvnnMiBF24VIRLNk2LisUikXB94vmEDtYZWfJO0490gng6fBSDUNZcKelM6zyXql4WQxP8rA==}
+  node-opcua-service-session@2.201.0:
+    resolution: {integrity: sha512-ojWxlBa5T8inMd7DdW6z1u+YnYIP6+WDoEuJ4lMn91v+wH84D/FwbPfpVkQfIMpi3jiLNGA0fei7tYWMuAVEoQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-translate-browse-path@2.193.0:
-    resolution: {integrity: sha512-SJSM4/d3QkhnPTlsc7nD0LymycIKgMjkrvknvgVdpdcaI/XHYOYrz8lbuZOF7k1TtB2CvxoqSzYRaQwH70MJBw==}
+  node-opcua-service-subscription@2.202.0:
+    resolution: {integrity: sha512-7LIyj27dRcJWqNB3ZCpms295VFX+YfULNCCQ70goSPp+oBSQGJdKI8gOsvGWitBAtYhA/Qh1GhI3A6xGpzCYLg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-service-write@2.193.0:
-    resolution: {integrity: sha512-3814tvFbk26vUW6Xh69r0sqjAQfSAL8ROdIWgHyr5R2B2szdyjD5mpnIVx1c+6p0iwCioBg5GkVLdUpnN0n/wA==}
+  node-opcua-service-translate-browse-path@2.201.0:
+    resolution: {integrity: sha512-77yr3rs8lptGb1G6neV8uIla+guCcfdCXm4n0OodlL4QRfo4aCRgQhS+CuqtLiYR7kpijXMTrj5fv6/CVtyKJQ==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-status-code@2.190.0:
-    resolution: {integrity: sha512-/JC+r/CRKkGbYG2wztskc/5EOybZFm++03aCKkv1DK1b1SoAR/eeQXjdlLVCgO3fV5Qtju+fHOKnv9wDPrudxQ==}
+  node-opcua-service-write@2.201.0:
+    resolution: {integrity: sha512-Rc2uU2vmRXRqXEsqYP0sUWRlfn7hzjw55228LabRkjM9OF6NCmRYlh/fJZvokHrXBCXxVE8ZXZqORk6exoYd0g==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-transport@2.193.0:
-    resolution: {integrity: sha512-S5dUqK1Y7tUmHJbbzJdlneySz0KZurrw8vxe1HWsxkXBUSyJgc5l+lCC2lICsUgMEEe3ZDFS1O/Ye3aUbNGZXg==}
+  node-opcua-status-code@2.201.0:
+    resolution: {integrity: sha512-tkkZcAYOPd/Qf186L3LgyOfMoKAOIZQwwy1iLzCwO46jyJ8H6QoqX8mDxNOK1eFcz3dmRx5Dw0QU6z0+RMktFg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-types@2.193.0:
-    resolution: {integrity: sha512-YOWAHBLLu83+0wkWUbn1YNW8Pnv7mWbhNFuBCAsGlDqiE4D+8DX4vk9Eru/uSi1BRPXeqfLvDbccMcytix4jFA==}
+  node-opcua-transport@2.201.0:
+    resolution: {integrity: sha512-Vm78j8w5M0pElHm3HfdrZaYXuiFS5MhP3O3HPu+e8tetqkHCgauxSe+vLblQL+x/lSK+9h0MXa0I3iPoTzeChA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-uanodeset-json@2.193.0:
-    resolution: {integrity: sha512-BEC3/ZT9o2D898r2rRcC43RIDGqDMBEQfpjn9PNLHMMWZeY5K5gTgsLCWbaiVG02ZsQQI3UOWCTpfUBF0sIH1A==}
+  node-opcua-types@2.201.0:
+    resolution: {integrity: sha512-6d88hO0w6CFMDRx8UsxkoFwtW/eoyr1meIPFIRkZprXZ5dqAo99DNgJuST4moL2hIawuZfne1SdtrmheYO3DcA==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-utils@2.190.0:
-    resolution: {integrity: sha512-mL6fHz2IpUbo63sc5E+Gfi6L4gWdG6xQaf+WaGU8RX9EUUIQ7RBWWf7glQ+JeiZn43hVG2MJSNvuhuqN7/XiTw==}
+  node-opcua-uanodeset-json@2.202.0:
+    resolution: {integrity: sha512-8/NPtpxF2DkWq7nGOsd5hapL26aNoDLeqr0ojzNerJxk0s0lhcC455ZkwrT0Zog+GjAByew4xRvrly9zXM97vg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-variant@2.193.0:
-    resolution: {integrity: sha512-rkkIjua2PLHT6fAnfBnAK/FbyRXu3xhn0TPYe3iJkmO84sN1aYMD5uL4WqNdE3xHV2Eckg8K+7jzwSD9yMjBvQ==}
+  node-opcua-utils@2.201.0:
+    resolution: {integrity: sha512-yUENDW47Do4bf2q21Z7y15w5VHt2g7Yy/A5amRTvT3lmDkSUnZCe0YESnNvxnTdCaOQzwYzboGTakV+Q0Z2gag==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-vendor-diagnostic@2.193.0:
-    resolution: {integrity: sha512-K0C6IPl/S8R6UgAwePvN0wvOUoK16IirxjBj3Syb4KBWuqr8BiwG2uQC2JMlJtuijO27Qiw3AGnOJHxaO5w0ww==}
+  node-opcua-variant@2.201.0:
+    resolution: {integrity: sha512-SRAoVLrhOni85NlUK0BSNGqcGsUlsIQ0mm9fk2D7XTsdL4/bCVqHOxes0RfQO7tKrkQqhAMPT+qY4evzBOA9hg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua-xml2json@2.190.0:
-    resolution: {integrity: sha512-z2+Y5pTp9w/ZxfNZEQabSaO4465SuYfdrAn6gq/t9/G6wN7G4tMIgbx/E41dpdMr0l8cvMyt764199/uThA+Hw==}
+  node-opcua-vendor-diagnostic@2.202.0:
+    resolution: {integrity: sha512-iONvK9dIqYwBjLtwAcdmHfBTQBQc3ukxmFVu6eTw+fqVTK0r/ztY2ujj9mm0FQ2OMY0JabyEO43a9/sxfYBlkg==}
     engines: {node: '>=22.13.0'}
 
-  node-opcua@2.193.0:
-    resolution: {integrity: sha512-4ViBU5mFIYxI/rRGdBOsH2tRQgRSORdG6TYcrrR54CWC3NOYdbrXqLkJQxGWYQjLZaJTrt/Pgr9fRSAMEsYXjg==}
+  node-opcua-xml2json@2.201.0:
+    resolution: {integrity: sha512-+8gvkSZRbhZzQhEbor+mqKdes7EtDGsJTSGy4BMBLmQ1tDaWSaU5Zg2G1sYzM5qo2ioS/tksqF/7OwrmGw1Gjw==}
+    engines: {node: '>=22.13.0'}
+
+  node-opcua@2.202.0:
+    resolution: {integrity: sha512-TOR3sv/DCsuYJgkhgrF5veSwTU43eYqlaMIuq8N03I8Eqc4poMPZ8BINJjEbDotVVswSoEtu8e4kj3ftwQi6+w==}
     engines: {node: '>=22.13.0'}
 
   node@26.15.1:
@@ -4105,8 +4192,8 @@ packages:
   occt-import-js@0.0.23:
     resolution: {integrity: sha512-RFfYQXYFX5C1mB1Aywm0ShcUKzXOr/VzTnlzhBSDJOR6YCAPt1HYCzeXWg1vwwjn/cUxwqRNhhtf1dlewoZYCQ==}
 
-  oidc-provider@9.17.0:
-    resolution: {integrity: sha512-m1ZIj9A0tNpYiTl4N7WxHPl/dUN0s8mp5q/wBeBVNd2lDZaQFDHhMSAyqK5J7FkvJk+6dPyRp8wdycEChWRZFQ==}
+  oidc-provider@9.18.0:
+    resolution: {integrity: sha512-3q363kcc3LYxSkMf32RLRotW3Nadmmeg4MFyNvHSVwiXkMDLSvfxp2UNwSiWTV4XF3fWRZpqC6Vqw0YXnr2y5Q==}
 
   on-exit-leak-free@2.1.2:
     resolution: {integrity: sha512-0eJJY6hXLGf1udHwfNftBqH+g73EU4B504nZeKpz1sYRKafAghwxEJunB2O7rDZkL4PGfsMVnTXZ2EjibbqcsA==}
@@ -4280,8 +4367,8 @@ packages:
       preact-render-to-string:
         optional: true
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@11.3.1:
+    resolution: {integrity: sha512-LYBONQanuHO4xFk76Si0SwcLI4myGBcRo9pO/DVT3j9OBUQw/JfYgR5rLoAIQYF+oREtJtKHFMiGCPQid9mZFg==}
     peerDependencies:
       preact-render-to-string: '>=6.7.0'
     peerDependenciesMeta:
@@ -4444,8 +4531,8 @@ packages:
   safer-buffer@2.1.2:
     resolution: {integrity: sha512-YZo3K82SD7Riyi0E1EQPojLz7kpepnSQI9IyPbHHg1XXXevb5dJI7tpyN2ADxGcQbHG7vcyRHk0cbwqcQriUtg==}
 
-  sax@2.0.3:
-    resolution: {integrity: sha512-Bi2UcNPJCI8LNYUGJ2g/oEOxNuG9uuiG5HWmtMLC4FdsPXBo52TDNwOzvB7CL3N/GBtkRVj8w7vd2GVqB6D18A==}
+  sax@2.0.4:
+    resolution: {integrity: sha512-wZIOEAjlBR1k0hrwTPON4d+OlKPzwydG3IWz86TcenTkoo6YWD+TObkKGd5z/QsnFUG/4p30xB5AhszvweRVgA==}
     engines: {node: '>=22'}
 
   schemes@1.4.0:
@@ -4888,8 +4975,13 @@ packages:
   weald@1.1.3:
     resolution: {integrity: sha512-vMWtNbYuPb58NeG2+0sKA0Een4VMDwzf+3oHqh68buWRSOMUBlUeRb11LhV28czV+DUpJHRykifijZDuS9bInA==}
 
-  webcrypto-core@1.9.2:
-    resolution: {integrity: sha512-gsXecm82UQNlTBURJGuqOWy1Ww08S3kZUcr3aOJS02Pk0xLtkfeUAVC0u0xhgdonFme80edSJUIJyuvL/7250Q==}
+  webcrypto-core@2.0.0:
+    resolution: {integrity: sha512-dQv+gpwrrDy5nCmy/qvlUU3/Sx6CMISXkku1dSF9vjkhCMUcw7pA7A/qnwe/nKjriN6la534i+cYH58gTxyhXg==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.0.0
+      '@peculiar/json-schema': ^3.0.0
+      asn1js: ^4.0.0
 
   whatwg-mimetype@3.0.0:
     resolution: {integrity: sha512-nt+N2dzIutVRxARx1nghPKGv1xHikU7HKdfafKkLNLindmPU/ch3U31NOCGGA/dmPcmb1VlofO0vnKAcsm0o/Q==}
@@ -5120,10 +5212,10 @@ snapshots:
     dependencies:
       '@algolia/client-common': 5.68.0
 
-  '@aws-sdk/core@3.982.6':
+  '@aws-sdk/core@3.982.7':
     dependencies:
-      '@aws-sdk/types': 3.975.4
-      '@aws-sdk/xml-builder': 3.972.48
+      '@aws-sdk/types': 3.975.5
+      '@aws-sdk/xml-builder': 3.972.49
       '@aws/lambda-invoke-store': 0.3.0
       '@smithy/core': 3.45.0
       '@smithy/signature-v4': 5.9.0
@@ -5131,125 +5223,125 @@ snapshots:
       bowser: 2.15.1
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-env@3.972.96':
+  '@aws-sdk/credential-provider-env@3.972.97':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-http@3.973.6':
+  '@aws-sdk/credential-provider-http@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/fetch-http-handler': 5.9.0
-      '@smithy/node-http-handler': 4.15.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-ini@3.974.7':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-env': 3.972.96
-      '@aws-sdk/credential-provider-http': 3.973.6
-      '@aws-sdk/credential-provider-login': 3.973.6
-      '@aws-sdk/credential-provider-process': 3.972.96
-      '@aws-sdk/credential-provider-sso': 3.974.6
-      '@aws-sdk/credential-provider-web-identity': 3.973.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/credential-provider-imds': 4.7.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-login@3.973.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-node@3.973.7':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-env': 3.972.96
-      '@aws-sdk/credential-provider-http': 3.973.6
-      '@aws-sdk/credential-provider-ini': 3.974.7
-      '@aws-sdk/credential-provider-process': 3.972.96
-      '@aws-sdk/credential-provider-sso': 3.974.6
-      '@aws-sdk/credential-provider-web-identity': 3.973.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/credential-provider-imds': 4.7.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-process@3.972.96':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-sso@3.974.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/token-providers': 3.1203.0
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-web-identity@3.973.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/nested-clients@3.998.14':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/signature-v4-multi-region': 3.996.57
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
       '@smithy/node-http-handler': 4.15.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/signature-v4-multi-region@3.996.57':
+  '@aws-sdk/credential-provider-ini@3.974.8':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-login': 3.973.7
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/credential-provider-imds': 4.7.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-login@3.973.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-node@3.973.8':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-ini': 3.974.8
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/credential-provider-imds': 4.7.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-process@3.972.97':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-sso@3.974.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/token-providers': 3.1204.0
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/nested-clients@3.998.15':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/fetch-http-handler': 5.9.0
+      '@smithy/node-http-handler': 4.15.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/signature-v4': 5.9.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/token-providers@3.1203.0':
+  '@aws-sdk/token-providers@3.1204.0':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/types@3.975.4':
+  '@aws-sdk/types@3.975.5':
     dependencies:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/xml-builder@3.972.48':
+  '@aws-sdk/xml-builder@3.972.49':
     dependencies:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
@@ -5570,7 +5662,7 @@ snapshots:
 
   '@iconify/types@2.0.0': {}
 
-  '@informalsystems/quint@0.35.0':
+  '@informalsystems/quint@0.35.1':
     dependencies:
       '@grpc/grpc-js': 1.14.7
       '@grpc/proto-loader': 0.7.15
@@ -5582,6 +5674,7 @@ snapshots:
       '@types/seedrandom': 3.0.8
       adm-zip: 0.6.3
       antlr4ts: 0.5.0-alpha.4
+      bignumber.js: 9.3.1
       chalk: 4.1.2
       cli-progress: 3.12.0
       cross-spawn: 7.1.2
@@ -5881,22 +5974,16 @@ snapshots:
 
   '@noble/ciphers@2.5.0': {}
 
-  '@noble/curves@2.0.1':
-    dependencies:
-      '@noble/hashes': 2.0.1
-
   '@noble/curves@2.5.2':
     dependencies:
       '@noble/hashes': 2.5.1
 
-  '@noble/hashes@2.0.1': {}
-
   '@noble/hashes@2.5.1': {}
 
-  '@noble/post-quantum@0.5.4':
+  '@noble/post-quantum@0.8.2':
     dependencies:
-      '@noble/curves': 2.0.1
-      '@noble/hashes': 2.0.1
+      '@noble/curves': 2.5.2
+      '@noble/hashes': 2.5.1
 
   '@octokit/endpoint@9.0.6':
     dependencies:
@@ -6060,6 +6147,14 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-asym-key@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-pkcs8': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-cms@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
@@ -6068,6 +6163,14 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-cms@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-x509-attr': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-csr@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
@@ -6075,12 +6178,26 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-csr@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-ecc@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
       '@peculiar/asn1-x509': 2.11.1
       asn1js: 3.1.0
       tslib: 2.9.1
+
+  '@peculiar/asn1-ecc@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
 
   '@peculiar/asn1-pfx@2.11.1':
     dependencies:
@@ -6091,12 +6208,28 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-pfx@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-cms': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pkcs8': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-rsa': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-pkcs8@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
       '@peculiar/asn1-x509': 2.11.1
       asn1js: 3.1.0
       tslib: 2.9.1
+
+  '@peculiar/asn1-pkcs8@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
 
   '@peculiar/asn1-pkcs9@2.11.1':
     dependencies:
@@ -6109,6 +6242,17 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-pkcs9@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-cms': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pfx': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pkcs8': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-x509-attr': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-rsa@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
@@ -6116,11 +6260,23 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-rsa@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-schema@2.11.1':
     dependencies:
       '@peculiar/utils': 2.0.3
       asn1js: 3.1.0
       tslib: 2.9.1
+
+  '@peculiar/asn1-schema@3.3.1(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/utils': 4.2.0
+      asn1js: 4.1.0
 
   '@peculiar/asn1-x509-attr@2.11.1':
     dependencies:
@@ -6128,6 +6284,13 @@ snapshots:
       '@peculiar/asn1-x509': 2.11.1
       asn1js: 3.1.0
       tslib: 2.9.1
+
+  '@peculiar/asn1-x509-attr@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
 
   '@peculiar/asn1-x509-post-quantum@2.11.1':
     dependencies:
@@ -6137,6 +6300,14 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
+  '@peculiar/asn1-x509-post-quantum@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-asym-key': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+    transitivePeerDependencies:
+      - asn1js
+
   '@peculiar/asn1-x509@2.11.1':
     dependencies:
       '@peculiar/asn1-schema': 2.11.1
@@ -6144,21 +6315,26 @@ snapshots:
       asn1js: 3.1.0
       tslib: 2.9.1
 
-  '@peculiar/json-schema@1.1.12':
+  '@peculiar/asn1-x509@3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
     dependencies:
-      tslib: 2.9.1
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/utils': 4.2.0
+      asn1js: 4.1.0
+
+  '@peculiar/json-schema@3.0.0': {}
 
   '@peculiar/utils@2.0.3':
     dependencies:
       tslib: 2.9.1
 
-  '@peculiar/webcrypto@1.7.2':
+  '@peculiar/utils@4.2.0': {}
+
+  '@peculiar/webcrypto@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))':
     dependencies:
-      '@peculiar/asn1-schema': 2.11.1
-      '@peculiar/json-schema': 1.1.12
-      '@peculiar/utils': 2.0.3
-      tslib: 2.9.1
-      webcrypto-core: 1.9.2
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/json-schema': 3.0.0
+      '@peculiar/utils': 4.2.0
+      webcrypto-core: 2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)
 
   '@peculiar/x509@2.2.0':
     dependencies:
@@ -6174,14 +6350,29 @@ snapshots:
       tslib: 2.9.1
       tsyringe: 4.10.0
 
+  '@peculiar/x509@3.2.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-cms': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-csr': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-ecc': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pkcs9': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-rsa': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-x509-post-quantum': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/utils': 4.2.0
+      tsyringe: 4.10.0
+    transitivePeerDependencies:
+      - asn1js
+
   '@pinojs/redact@0.4.0': {}
 
   '@preact/signals-core@1.15.0': {}
 
-  '@preact/signals@2.12.0(preact@11.3.0)':
+  '@preact/signals@2.12.0(preact@11.3.1)':
     dependencies:
       '@preact/signals-core': 1.15.0
-      preact: 11.3.0(preact-render-to-string@6.8.4)
+      preact: 11.3.1(preact-render-to-string@6.8.4)
 
   '@protobufjs/aspromise@1.1.2': {}
 
@@ -6814,12 +7005,12 @@ snapshots:
 
   adm-zip@0.6.3: {}
 
-  age-encryption@0.3.1:
+  age-encryption@0.4.0:
     dependencies:
       '@noble/ciphers': 2.5.0
       '@noble/curves': 2.5.2
       '@noble/hashes': 2.5.1
-      '@noble/post-quantum': 0.5.4
+      '@noble/post-quantum': 0.8.2
       '@scure/base': 2.5.1
 
   ajv-formats-draft2019@1.6.1(ajv@8.21.0):
@@ -6881,6 +7072,10 @@ snapshots:
       pvtsutils: 1.3.6
       pvutils: 1.2.0
       tslib: 2.9.1
+
+  asn1js@4.1.0:
+    dependencies:
+      '@peculiar/utils': 4.2.0
 
   assert-plus@1.0.0: {}
 
@@ -7186,7 +7381,7 @@ snapshots:
 
   entities@7.0.1: {}
 
-  env-paths@4.0.0:
+  env-paths@5.0.0:
     dependencies:
       is-safe-filename: 0.1.1
 
@@ -7730,9 +7925,9 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lucide-preact@1.74.0(preact@11.3.0):
+  lucide-preact@1.74.0(preact@11.3.1):
     dependencies:
-      preact: 11.3.0(preact-render-to-string@6.8.4)
+      preact: 11.3.1(preact-render-to-string@6.8.4)
 
   magic-string@0.30.21:
     dependencies:
@@ -7905,442 +8100,469 @@ snapshots:
     dependencies:
       html-entities: 2.6.4
 
-  node-opcua-address-space-base@2.193.0:
+  node-opcua-address-space-base@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
+      node-opcua-basic-types: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-schemas: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-schemas: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-address-space-for-conformance-testing@2.193.0:
+  node-opcua-address-space-for-conformance-testing@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-data-access: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-data-access: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-address-space-store@2.193.0:
+  node-opcua-address-space-store@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space-base: 2.193.0
-      node-opcua-binary-stream: 2.190.0
+      node-opcua-address-space-base: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-binary-stream: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-address-space@2.193.0:
+  node-opcua-address-space@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       '@types/semver': 7.8.0
-      chalk: 6.0.1
-      dequeue: 1.0.5
-      node-opcua-address-space-base: 2.193.0
-      node-opcua-address-space-store: 2.193.0
+      node-opcua-address-space-base: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-address-space-store: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-client-dynamic-extension-object: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-client-dynamic-extension-object: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-access: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-enum: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-nodeset-ua: 2.193.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-pseudo-session: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-history: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
-      node-opcua-xml2json: 2.190.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-access: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-nodeset-ua: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-pseudo-session: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-history: 2.201.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
+      node-opcua-xml2json: 2.201.0
       semver: 7.8.6
       thenify-ex: 4.4.0
       xml-writer: 1.7.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-aggregates@2.193.0:
+  node-opcua-aggregates@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
       node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-server: 2.193.0
-      node-opcua-service-history: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-server: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-history: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-alarm-condition@2.193.0:
+  node-opcua-alarm-condition@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
+      node-opcua-basic-types: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-pseudo-session: 2.193.0
-      node-opcua-service-filter: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-pseudo-session: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-filter: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
   node-opcua-assert@2.190.0:
     dependencies:
       chalk: 6.0.1
 
-  node-opcua-basic-types@2.193.0:
+  node-opcua-basic-types@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-buffer-utils: 2.190.0
-      node-opcua-date-time: 2.193.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-buffer-utils: 2.201.0
+      node-opcua-date-time: 2.201.0
       node-opcua-guid: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-status-code: 2.190.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-status-code: 2.201.0
 
-  node-opcua-binary-stream@2.190.0:
+  node-opcua-binary-stream@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-buffer-utils: 2.190.0
+      node-opcua-buffer-utils: 2.201.0
 
-  node-opcua-buffer-utils@2.190.0: {}
+  node-opcua-buffer-utils@2.201.0: {}
 
-  node-opcua-certificate-manager@2.193.0:
-    dependencies:
-      env-paths: 4.0.0
-      node-opcua-assert: 2.190.0
-      node-opcua-common: 2.193.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-debug: 2.190.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-pki: 7.4.1
-      node-opcua-status-code: 2.190.0
-      thenify-ex: 4.4.0
-    transitivePeerDependencies:
-      - '@75lb/nature'
-      - node-opcua-crypto-web
-      - proper-lockfile
-
-  node-opcua-chunkmanager@2.193.0:
-    dependencies:
-      node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-buffer-utils: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-packet-assembler: 2.193.0
-
-  node-opcua-client-dynamic-extension-object@2.193.0:
-    dependencies:
-      chalk: 6.0.1
-      node-opcua-assert: 2.190.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-pseudo-session: 2.193.0
-      node-opcua-schemas: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
-    transitivePeerDependencies:
-      - node-opcua-crypto-web
-
-  node-opcua-client-proxy@2.193.0:
-    dependencies:
-      node-opcua-assert: 2.190.0
-      node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-pseudo-session: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
-    transitivePeerDependencies:
-      - node-opcua-crypto-web
-
-  node-opcua-client@2.193.0:
+  node-opcua-certificate-manager@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       '@ster5/global-mutex': 3.3.0
-      chalk: 6.0.1
-      node-opcua-alarm-condition: 2.193.0
+      env-paths: 5.0.0
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-buffer-utils: 2.190.0
-      node-opcua-certificate-manager: 2.193.0
-      node-opcua-client-dynamic-extension-object: 2.193.0
-      node-opcua-common: 2.193.0
-      node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-hostname: 2.187.6
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-pki: 7.4.1
-      node-opcua-pseudo-session: 2.193.0
-      node-opcua-schemas: 2.193.0
-      node-opcua-secure-channel: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-discovery: 2.193.0
-      node-opcua-service-endpoints: 2.193.0
-      node-opcua-service-filter: 2.193.0
-      node-opcua-service-history: 2.193.0
-      node-opcua-service-query: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-register-node: 2.193.0
-      node-opcua-service-secure-channel: 2.193.0
-      node-opcua-service-session: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-transport: 2.193.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-debug: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-pki: 7.4.8(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-status-code: 2.201.0
+      node-opcua-utils: 2.201.0
       thenify-ex: 4.4.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-common@2.193.0:
+  node-opcua-chunkmanager@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-buffer-utils: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-packet-assembler: 2.201.0
+
+  node-opcua-client-dynamic-extension-object@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
+    dependencies:
+      chalk: 6.0.1
+      node-opcua-assert: 2.190.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-constants: 2.185.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-pseudo-session: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-schemas: 2.201.0
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
+
+  node-opcua-client-proxy@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
+    dependencies:
+      node-opcua-assert: 2.190.0
+      node-opcua-constants: 2.185.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-pseudo-session: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
+    transitivePeerDependencies:
+      - '@peculiar/json-schema'
+      - node-opcua-crypto-web
+      - webcrypto-core
+
+  node-opcua-client@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
+    dependencies:
+      chalk: 6.0.1
+      node-opcua-alarm-condition: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-assert: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-buffer-utils: 2.201.0
+      node-opcua-certificate-manager: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-client-dynamic-extension-object: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-constants: 2.185.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-hostname: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-pki: 7.4.8(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-pseudo-session: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-schemas: 2.201.0
+      node-opcua-secure-channel: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-discovery: 2.201.0
+      node-opcua-service-endpoints: 2.201.0
+      node-opcua-service-filter: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-history: 2.201.0
+      node-opcua-service-query: 2.201.0
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-register-node: 2.201.0
+      node-opcua-service-secure-channel: 2.201.0
+      node-opcua-service-session: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-transport: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
+      thenify-ex: 4.4.0
+    transitivePeerDependencies:
+      - '@75lb/nature'
+      - '@peculiar/json-schema'
+      - node-opcua-crypto-web
+      - proper-lockfile
+      - webcrypto-core
+
+  node-opcua-common@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
+    dependencies:
+      node-opcua-assert: 2.190.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+    transitivePeerDependencies:
+      - '@peculiar/json-schema'
+      - node-opcua-crypto-web
+      - webcrypto-core
 
   node-opcua-constants@2.185.0: {}
 
-  node-opcua-crypto@6.8.0:
+  node-opcua-crypto@6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      '@peculiar/asn1-cms': 2.11.1
-      '@peculiar/asn1-pfx': 2.11.1
-      '@peculiar/asn1-pkcs8': 2.11.1
-      '@peculiar/asn1-pkcs9': 2.11.1
-      '@peculiar/asn1-rsa': 2.11.1
-      '@peculiar/asn1-schema': 2.11.1
-      '@peculiar/asn1-x509': 2.11.1
-      '@peculiar/webcrypto': 1.7.2
-      '@peculiar/x509': 2.2.0
-      asn1js: 3.1.0
+      '@peculiar/asn1-cms': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pfx': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pkcs8': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-pkcs9': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-rsa': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509': 3.3.1(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@peculiar/webcrypto': 2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      '@peculiar/x509': 3.2.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(asn1js@4.1.0)
+      asn1js: 4.1.0
       reflect-metadata: 0.2.2
       sshpk: 1.18.0
+      tsyringe: 4.10.0
+    transitivePeerDependencies:
+      - '@peculiar/json-schema'
+      - webcrypto-core
 
-  node-opcua-data-access@2.193.0:
+  node-opcua-data-access@2.201.0:
     dependencies:
-      node-opcua-data-model: 2.193.0
-      node-opcua-types: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-data-model@2.193.0:
-    dependencies:
-      node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-enum: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-status-code: 2.190.0
-
-  node-opcua-data-value@2.193.0:
+  node-opcua-data-model@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-enum: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-status-code: 2.201.0
 
-  node-opcua-date-time@2.193.0:
+  node-opcua-data-value@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-utils: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-variant: 2.201.0
 
-  node-opcua-debug@2.190.0:
+  node-opcua-date-time@2.201.0:
+    dependencies:
+      node-opcua-assert: 2.190.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-utils: 2.201.0
+
+  node-opcua-debug@2.201.0:
     dependencies:
       chalk: 6.0.1
       hexy: 0.4.0
       node-opcua-assert: 2.190.0
 
-  node-opcua-enum@2.190.0: {}
+  node-opcua-enum@2.201.0: {}
 
-  node-opcua-extension-object@2.193.0:
+  node-opcua-extension-object@2.201.0:
     dependencies:
       chalk: 6.0.1
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-debug: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
 
-  node-opcua-factory@2.193.0:
+  node-opcua-factory@2.201.0:
     dependencies:
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-debug: 2.190.0
-      node-opcua-enum: 2.190.0
+      node-opcua-debug: 2.201.0
+      node-opcua-enum: 2.201.0
       node-opcua-guid: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-utils: 2.190.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-utils: 2.201.0
 
   node-opcua-guid@2.190.0: {}
 
-  node-opcua-hostname@2.187.6: {}
+  node-opcua-hostname@2.201.0: {}
 
-  node-opcua-json@2.193.0:
+  node-opcua-json@2.202.0:
     dependencies:
-      node-opcua-basic-types: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
 
-  node-opcua-nodeid@2.190.0:
+  node-opcua-nodeid@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
       node-opcua-constants: 2.185.0
       node-opcua-guid: 2.190.0
 
-  node-opcua-nodeset-ua@2.193.0:
+  node-opcua-nodeset-ua@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space-base: 2.193.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-data-access: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-address-space-base: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-basic-types: 2.201.0
+      node-opcua-data-access: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-nodesets@2.189.0: {}
+  node-opcua-nodesets@2.198.4: {}
 
-  node-opcua-numeric-range@2.193.0:
+  node-opcua-numeric-range@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-status-code: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-status-code: 2.201.0
 
-  node-opcua-object-registry@2.190.0:
+  node-opcua-object-registry@2.201.0:
     dependencies:
-      node-opcua-debug: 2.190.0
+      node-opcua-debug: 2.201.0
 
-  node-opcua-packet-analyzer@2.193.0:
+  node-opcua-packet-analyzer@2.201.0:
     dependencies:
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-debug: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-utils: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-utils: 2.201.0
 
-  node-opcua-packet-assembler@2.193.0:
+  node-opcua-packet-assembler@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-debug: 2.190.0
+      node-opcua-debug: 2.201.0
 
-  node-opcua-pki@7.4.1:
+  node-opcua-pki@7.4.8(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       '@ster5/global-mutex': 3.3.0
       byline: 5.0.0
@@ -8348,397 +8570,424 @@ snapshots:
       chokidar: 4.0.3
       command-line-args: 6.0.2
       command-line-usage: 7.0.4
-      node-opcua-crypto: 6.8.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       yauzl: 3.4.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-pseudo-session@2.193.0:
+  node-opcua-pseudo-session@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
+      node-opcua-basic-types: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-schemas@2.193.0:
+  node-opcua-schemas@2.201.0:
     dependencies:
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-variant: 2.193.0
-      node-opcua-xml2json: 2.190.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-variant: 2.201.0
+      node-opcua-xml2json: 2.201.0
 
-  node-opcua-secure-channel@2.193.0:
+  node-opcua-secure-channel@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       backoff: 2.5.0
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-chunkmanager: 2.193.0
-      node-opcua-common: 2.193.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-debug: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-packet-analyzer: 2.193.0
-      node-opcua-packet-assembler: 2.193.0
-      node-opcua-service-endpoints: 2.193.0
-      node-opcua-service-secure-channel: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-transport: 2.193.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-chunkmanager: 2.201.0
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-debug: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-packet-analyzer: 2.201.0
+      node-opcua-packet-assembler: 2.201.0
+      node-opcua-service-endpoints: 2.201.0
+      node-opcua-service-secure-channel: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-transport: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-server-discovery@2.193.0:
+  node-opcua-security-ecc@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
+    dependencies:
+      node-opcua-secure-channel: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+    transitivePeerDependencies:
+      - '@peculiar/json-schema'
+      - node-opcua-crypto-web
+      - webcrypto-core
+
+  node-opcua-server-discovery@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       chalk: 6.0.1
-      env-paths: 4.0.0
+      env-paths: 5.0.0
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-certificate-manager: 2.193.0
-      node-opcua-common: 2.193.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-debug: 2.190.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-secure-channel: 2.193.0
-      node-opcua-server: 2.193.0
-      node-opcua-service-discovery: 2.193.0
-      node-opcua-service-endpoints: 2.193.0
-      node-opcua-status-code: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-certificate-manager: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-debug: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-secure-channel: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-server: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-discovery: 2.201.0
+      node-opcua-service-endpoints: 2.201.0
+      node-opcua-status-code: 2.201.0
       sterfive-bonjour-service: 1.1.4
       thenify-ex: 4.4.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-server@2.193.0:
+  node-opcua-server@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       '@ster5/global-mutex': 3.3.0
       chalk: 6.0.1
       dequeue: 1.0.5
       lodash.partition: 4.6.0
       lodash.sortby: 4.7.0
-      node-opcua-address-space: 2.193.0
-      node-opcua-address-space-base: 2.193.0
-      node-opcua-address-space-store: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-address-space-base: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-address-space-store: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-certificate-manager: 2.193.0
-      node-opcua-client: 2.193.0
-      node-opcua-common: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-certificate-manager: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-client: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-hostname: 2.187.6
-      node-opcua-nodeid: 2.190.0
-      node-opcua-nodesets: 2.189.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-pki: 7.4.1
-      node-opcua-secure-channel: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-discovery: 2.193.0
-      node-opcua-service-endpoints: 2.193.0
-      node-opcua-service-filter: 2.193.0
-      node-opcua-service-history: 2.193.0
-      node-opcua-service-node-management: 2.193.0
-      node-opcua-service-query: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-register-node: 2.193.0
-      node-opcua-service-secure-channel: 2.193.0
-      node-opcua-service-session: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-transport: 2.193.0
-      node-opcua-types: 2.193.0
-      node-opcua-uanodeset-json: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-hostname: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-nodesets: 2.198.4
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-pki: 7.4.8(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-secure-channel: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-discovery: 2.201.0
+      node-opcua-service-endpoints: 2.201.0
+      node-opcua-service-filter: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-history: 2.201.0
+      node-opcua-service-node-management: 2.201.0
+      node-opcua-service-query: 2.201.0
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-register-node: 2.201.0
+      node-opcua-service-secure-channel: 2.201.0
+      node-opcua-service-session: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-transport: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-uanodeset-json: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
       thenify-ex: 4.4.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-service-browse@2.193.0:
+  node-opcua-service-browse@2.201.0:
     dependencies:
-      node-opcua-data-model: 2.193.0
-      node-opcua-types: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-call@2.193.0:
+  node-opcua-service-call@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
 
-  node-opcua-service-discovery@2.193.0:
+  node-opcua-service-discovery@2.201.0:
     dependencies:
       chalk: 6.0.1
       node-opcua-assert: 2.190.0
-      node-opcua-debug: 2.190.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-types: 2.193.0
+      node-opcua-debug: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-types: 2.201.0
       sterfive-bonjour-service: 1.1.4
 
-  node-opcua-service-endpoints@2.193.0:
+  node-opcua-service-endpoints@2.201.0:
     dependencies:
-      node-opcua-types: 2.193.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-filter@2.193.0:
+  node-opcua-service-filter@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space-base: 2.193.0
+      node-opcua-address-space-base: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
+      node-opcua-basic-types: 2.201.0
       node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-service-history@2.193.0:
+  node-opcua-service-history@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-types: 2.193.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-node-management@2.193.0:
+  node-opcua-service-node-management@2.201.0:
     dependencies:
-      node-opcua-types: 2.193.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-query@2.193.0:
+  node-opcua-service-query@2.201.0:
     dependencies:
-      node-opcua-types: 2.193.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-read@2.193.0:
-    dependencies:
-      node-opcua-assert: 2.190.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-service-secure-channel: 2.193.0
-      node-opcua-types: 2.193.0
-
-  node-opcua-service-register-node@2.193.0:
-    dependencies:
-      node-opcua-types: 2.193.0
-
-  node-opcua-service-secure-channel@2.193.0:
+  node-opcua-service-read@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-types: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-service-secure-channel: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-session@2.193.0:
+  node-opcua-service-register-node@2.201.0:
     dependencies:
-      node-opcua-factory: 2.193.0
-      node-opcua-types: 2.193.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-subscription@2.193.0:
+  node-opcua-service-secure-channel@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-types: 2.193.0
-      node-opcua-variant: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-translate-browse-path@2.193.0:
+  node-opcua-service-session@2.201.0:
+    dependencies:
+      node-opcua-factory: 2.201.0
+      node-opcua-types: 2.201.0
+
+  node-opcua-service-subscription@2.202.0:
+    dependencies:
+      node-opcua-assert: 2.190.0
+      node-opcua-types: 2.201.0
+      node-opcua-variant: 2.201.0
+
+  node-opcua-service-translate-browse-path@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
       node-opcua-constants: 2.185.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-types: 2.193.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-service-write@2.193.0:
+  node-opcua-service-write@2.201.0:
     dependencies:
-      node-opcua-types: 2.193.0
+      node-opcua-types: 2.201.0
 
-  node-opcua-status-code@2.190.0:
+  node-opcua-status-code@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-binary-stream: 2.190.0
+      node-opcua-binary-stream: 2.201.0
 
-  node-opcua-transport@2.193.0:
+  node-opcua-transport@2.201.0:
     dependencies:
       chalk: 6.0.1
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-buffer-utils: 2.190.0
-      node-opcua-chunkmanager: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-object-registry: 2.190.0
-      node-opcua-packet-assembler: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-utils: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-buffer-utils: 2.201.0
+      node-opcua-chunkmanager: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-object-registry: 2.201.0
+      node-opcua-packet-assembler: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-utils: 2.201.0
 
-  node-opcua-types@2.193.0:
+  node-opcua-types@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-enum: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-variant: 2.201.0
 
-  node-opcua-uanodeset-json@2.193.0:
+  node-opcua-uanodeset-json@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
-      node-opcua-address-space: 2.193.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-date-time: 2.193.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-json: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-basic-types: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-date-time: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-json: 2.202.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
+      - webcrypto-core
 
-  node-opcua-utils@2.190.0:
+  node-opcua-utils@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
 
-  node-opcua-variant@2.193.0:
+  node-opcua-variant@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-enum: 2.190.0
-      node-opcua-extension-object: 2.193.0
-      node-opcua-factory: 2.193.0
-      node-opcua-nodeid: 2.190.0
-      node-opcua-utils: 2.190.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-extension-object: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-utils: 2.201.0
 
-  node-opcua-vendor-diagnostic@2.193.0:
+  node-opcua-vendor-diagnostic@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       humanize: 0.0.9
-      node-opcua-address-space: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
       node-opcua-constants: 2.185.0
-      node-opcua-debug: 2.190.0
-      node-opcua-server: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-variant: 2.193.0
+      node-opcua-debug: 2.201.0
+      node-opcua-server: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-status-code: 2.201.0
+      node-opcua-variant: 2.201.0
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
-  node-opcua-xml2json@2.190.0:
+  node-opcua-xml2json@2.201.0:
     dependencies:
       node-opcua-assert: 2.190.0
-      node-opcua-utils: 2.190.0
+      node-opcua-utils: 2.201.0
       xml-writer: 1.7.0
 
-  node-opcua@2.193.0:
+  node-opcua@2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0)):
     dependencies:
       '@types/semver': 7.8.0
       chalk: 6.0.1
-      node-opcua-address-space: 2.193.0
-      node-opcua-address-space-for-conformance-testing: 2.193.0
-      node-opcua-aggregates: 2.193.0
+      node-opcua-address-space: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-address-space-for-conformance-testing: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-aggregates: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-assert: 2.190.0
-      node-opcua-basic-types: 2.193.0
-      node-opcua-binary-stream: 2.190.0
-      node-opcua-certificate-manager: 2.193.0
-      node-opcua-client: 2.193.0
-      node-opcua-client-proxy: 2.193.0
-      node-opcua-common: 2.193.0
+      node-opcua-basic-types: 2.201.0
+      node-opcua-binary-stream: 2.201.0
+      node-opcua-certificate-manager: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-client: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-client-proxy: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-common: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       node-opcua-constants: 2.185.0
-      node-opcua-crypto: 6.8.0
-      node-opcua-data-access: 2.193.0
-      node-opcua-data-model: 2.193.0
-      node-opcua-data-value: 2.193.0
-      node-opcua-debug: 2.190.0
-      node-opcua-enum: 2.190.0
-      node-opcua-factory: 2.193.0
-      node-opcua-hostname: 2.187.6
-      node-opcua-nodeid: 2.190.0
-      node-opcua-nodesets: 2.189.0
-      node-opcua-numeric-range: 2.193.0
-      node-opcua-packet-analyzer: 2.193.0
-      node-opcua-secure-channel: 2.193.0
-      node-opcua-server: 2.193.0
-      node-opcua-server-discovery: 2.193.0
-      node-opcua-service-browse: 2.193.0
-      node-opcua-service-call: 2.193.0
-      node-opcua-service-discovery: 2.193.0
-      node-opcua-service-endpoints: 2.193.0
-      node-opcua-service-filter: 2.193.0
-      node-opcua-service-history: 2.193.0
-      node-opcua-service-node-management: 2.193.0
-      node-opcua-service-query: 2.193.0
-      node-opcua-service-read: 2.193.0
-      node-opcua-service-register-node: 2.193.0
-      node-opcua-service-secure-channel: 2.193.0
-      node-opcua-service-session: 2.193.0
-      node-opcua-service-subscription: 2.193.0
-      node-opcua-service-translate-browse-path: 2.193.0
-      node-opcua-service-write: 2.193.0
-      node-opcua-status-code: 2.190.0
-      node-opcua-transport: 2.193.0
-      node-opcua-types: 2.193.0
-      node-opcua-utils: 2.190.0
-      node-opcua-variant: 2.193.0
-      node-opcua-vendor-diagnostic: 2.193.0
+      node-opcua-crypto: 6.9.3(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-data-access: 2.201.0
+      node-opcua-data-model: 2.201.0
+      node-opcua-data-value: 2.201.0
+      node-opcua-debug: 2.201.0
+      node-opcua-enum: 2.201.0
+      node-opcua-factory: 2.201.0
+      node-opcua-hostname: 2.201.0
+      node-opcua-nodeid: 2.201.0
+      node-opcua-nodesets: 2.198.4
+      node-opcua-numeric-range: 2.201.0
+      node-opcua-packet-analyzer: 2.201.0
+      node-opcua-secure-channel: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-security-ecc: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-server: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-server-discovery: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-browse: 2.201.0
+      node-opcua-service-call: 2.201.0
+      node-opcua-service-discovery: 2.201.0
+      node-opcua-service-endpoints: 2.201.0
+      node-opcua-service-filter: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
+      node-opcua-service-history: 2.201.0
+      node-opcua-service-node-management: 2.201.0
+      node-opcua-service-query: 2.201.0
+      node-opcua-service-read: 2.201.0
+      node-opcua-service-register-node: 2.201.0
+      node-opcua-service-secure-channel: 2.201.0
+      node-opcua-service-session: 2.201.0
+      node-opcua-service-subscription: 2.202.0
+      node-opcua-service-translate-browse-path: 2.201.0
+      node-opcua-service-write: 2.201.0
+      node-opcua-status-code: 2.201.0
+      node-opcua-transport: 2.201.0
+      node-opcua-types: 2.201.0
+      node-opcua-utils: 2.201.0
+      node-opcua-variant: 2.201.0
+      node-opcua-vendor-diagnostic: 2.202.0(@peculiar/json-schema@3.0.0)(webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0))
       semver: 7.8.6
     transitivePeerDependencies:
       - '@75lb/nature'
+      - '@peculiar/json-schema'
       - node-opcua-crypto-web
       - proper-lockfile
+      - webcrypto-core
 
   node@26.15.1:
     dependencies:
@@ -8752,7 +9001,7 @@ snapshots:
 
   occt-import-js@0.0.23: {}
 
-  oidc-provider@9.17.0(supports-color@10.2.2):
+  oidc-provider@9.18.0(supports-color@10.2.2):
     dependencies:
       debug: 4.4.3(supports-color@10.2.2)
       jose: 6.3.3
@@ -8943,22 +9192,22 @@ snapshots:
     dependencies:
       xtend: 4.0.2
 
-  preact-iso@2.12.2(preact-render-to-string@6.8.4)(preact@11.3.0):
+  preact-iso@2.12.2(preact-render-to-string@6.8.4)(preact@11.3.1):
     dependencies:
-      preact: 11.3.0(preact-render-to-string@6.8.4)
-      preact-render-to-string: 6.8.4(preact@11.3.0)
+      preact: 11.3.1(preact-render-to-string@6.8.4)
+      preact-render-to-string: 6.8.4(preact@11.3.1)
 
-  preact-render-to-string@6.8.4(preact@11.3.0):
+  preact-render-to-string@6.8.4(preact@11.3.1):
     dependencies:
-      preact: 11.3.0(preact-render-to-string@6.8.4)
+      preact: 11.3.1(preact-render-to-string@6.8.4)
 
   preact@10.29.8(preact-render-to-string@6.8.4):
     optionalDependencies:
-      preact-render-to-string: 6.8.4(preact@11.3.0)
+      preact-render-to-string: 6.8.4(preact@11.3.1)
 
-  preact@11.3.0(preact-render-to-string@6.8.4):
+  preact@11.3.1(preact-render-to-string@6.8.4):
     optionalDependencies:
-      preact-render-to-string: 6.8.4(preact@11.3.0)
+      preact-render-to-string: 6.8.4(preact@11.3.1)
 
   precond@0.2.3: {}
 
@@ -9148,7 +9397,7 @@ snapshots:
 
   safer-buffer@2.1.2: {}
 
-  sax@2.0.3: {}
+  sax@2.0.4: {}
 
   schemes@1.4.0:
     dependencies:
@@ -9594,13 +9843,12 @@ snapshots:
       ms: 4.0.0-nightly.202508271359
       supports-color: 10.2.2
 
-  webcrypto-core@1.9.2:
+  webcrypto-core@2.0.0(@peculiar/asn1-schema@3.3.1(asn1js@4.1.0))(@peculiar/json-schema@3.0.0)(asn1js@4.1.0):
     dependencies:
-      '@peculiar/asn1-schema': 2.11.1
-      '@peculiar/json-schema': 1.1.12
-      '@peculiar/utils': 2.0.3
-      asn1js: 3.1.0
-      tslib: 2.9.1
+      '@peculiar/asn1-schema': 3.3.1(asn1js@4.1.0)
+      '@peculiar/json-schema': 3.0.0
+      '@peculiar/utils': 4.2.0
+      asn1js: 4.1.0
 
   whatwg-mimetype@3.0.0: {}
 

@@ -18,6 +18,7 @@ const OTHER_INPUTS = [
   "scripts/bundle.ts",
   ...["canonical-code", "migrations", "rule-check", "rule-digests"].map((it) => `scripts/release/${it}.ts`),
   "tsconfig.base.json",
+  "tsconfig.node.json",
 ];
 /** Covers the time between finding a directory and registering as its user, and the time of a build. */
 const KEEP_UNUSED_MS = 10 * 60_000;

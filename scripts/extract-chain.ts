@@ -34,6 +34,7 @@ const PATHS = [
   "pnpm-lock.yaml",
   "pnpm-workspace.yaml",
   "tsconfig.base.json",
+  "tsconfig.node.json",
   "vitest.config.ts",
 ];
 const SCRIPTS = ["example", "test", "test:slow", "test:integration"];
