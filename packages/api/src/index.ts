@@ -47,6 +47,7 @@ export {
 export * from "./declaration/period.ts";
 export * from "./declaration/problems.ts";
 export * from "./designs/endpoints.ts";
+export * from "./designs/next-step.ts";
 export {
   HOLD_PURPOSES,
   type HoldPurpose,
@@ -74,7 +75,9 @@ export * from "./endpoints/transactions.ts";
 export * from "./endpoints/upgrade-text.ts";
 export * from "./files/endpoints.ts";
 export * from "./governance/endpoints.ts";
+export * from "./governance/next-step.ts";
 export * from "./identity/endpoints.ts";
+export * from "./invoices/next-step.ts";
 export * from "./messages/endpoints.ts";
 export * from "./parts/endpoints.ts";
 export * from "./payments/endpoints.ts";
@@ -85,4 +88,5 @@ export * from "./recalls/endpoints.ts";
 export * from "./service/endpoints.ts";
 export * from "./trade/endpoints.ts";
 export * from "./trade/lateness.ts";
+export * from "./trade/next-step.ts";
 export * from "./units/endpoints.ts";

@@ -22,14 +22,20 @@ const STEPS: Readonly<Partial<Record<Contract["status"], ContractStep>>> = {
   },
 };
 
-/** What happens at the deadline of the open dispute, as sentences. Undefined if there is none. */
-export function contractDisputeDefault({ status, account, dispute }: Contract): string | undefined {
-  if (dispute?.until === undefined) return undefined;
+/** The result of a dispute without a ruling, as a clause. `isFinal` means that the dispute ends the contract. */
+export function contractOutcomeWithoutRuling({ account }: Contract, isFinal: boolean): string {
+  if (!isFinal) return "the provider gets the held charges, and the contract continues";
+
   const deposit = account?.returnedAt === undefined ? "provider" : "customer";
-  const outcome =
-    status === "DISPUTED"
-      ? `the provider gets any held charges and arrears, and the deposit goes to the ${deposit}`
-      : `the provider gets the held charges, and the contract continues`;
+  return `the provider gets any held charges and arrears, and the deposit goes to the ${deposit}`;
+}
+
+/** What happens at the deadline of the open dispute, as sentences. Undefined if there is none. */
+export function contractDisputeDefault(contract: Contract): string | undefined {
+  const { status, dispute } = contract;
+  if (dispute?.until === undefined) return undefined;
+
+  const outcome = contractOutcomeWithoutRuling(contract, status === "DISPUTED");
   return dispute.hasBackup
     ? `Without a ruling, a backup arbiter takes over. If it does not rule either, ${outcome}.`
     : `Without a ruling, ${outcome}.`;

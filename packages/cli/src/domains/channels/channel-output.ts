@@ -1,5 +1,6 @@
 /** Formats a channel's summary. */
 
+import { channelRulingStep, nextChannelStep } from "@touchmark/api/channels";
 import { durationInWords, formatMoney, timeToText } from "@touchmark/client/text";
 import {
   bytesToHex,
@@ -12,7 +13,7 @@ import {
   type Nanos,
   SECOND,
 } from "@touchmark/core";
-import type { ChannelPayouts } from "@touchmark/state";
+import { acceptsClaims, type ChannelPayouts } from "@touchmark/state";
 import {
   anchorInterval,
   type ChainSummary,
@@ -142,27 +143,29 @@ export function channelRows(view: ChannelView): Row {
 /** What happens next, and who can act. */
 export function nextStep(view: ChannelView): readonly string[] {
   const { summary, name, now } = view;
-  const { status, closesAt, closure } = summary.record;
+  const { record } = summary;
+  const { status } = record;
   const command = (verb: string, flags = "") => `\`touchmark channel ${verb} ${name}${flags}\``;
 
   if (status === "PROPOSED") {
     return [`The channel opens when every founder has run ${command("join", " --invitation FILE")}.`];
   }
   if (status === "SETTLED") return ["The channel is closed, and its pool has been paid out."];
-  if (closesAt !== undefined) {
-    return [
-      `The channel closes at ${timeToText(closesAt)}. To keep it open, start its nodes and run ${command("relay")}.`,
-    ];
-  }
-  if (closure === undefined) return openSteps(view, command);
 
-  const ruleBy = timeToText(closure.ruleBy);
+  const step = nextChannelStep(record, now);
+  if (step === undefined) return openSteps(view, command);
+
+  const until = timeToText(step.until);
+  const ruling = channelRulingStep(record);
+  if (ruling === undefined) {
+    return [`The channel closes at ${until}. To keep it open, start its nodes and run ${command("relay")}.`];
+  }
+
   return [
     `The pool is paid out when every member agrees to the same division with ${command("settle")}.`,
-    `The arbiter can rule ${now > closure.agreeBy ? "now" : `after ${timeToText(closure.agreeBy)}`}, with the same command.`,
-    closure.reason === "fork"
-      ? `Otherwise, the pool is divided by net deposits at ${ruleBy}.`
-      : `Otherwise, it is divided at ${ruleBy}, by the balances proven with ${command("claim")} or else by net deposits.`,
+    `The arbiter can rule ${step.by === "arbiter" ? "now" : `after ${until}`}, with the same command.`,
+    `Without an agreement or a ruling by ${timeToText(ruling.until)}: ${ruling.otherwise}`,
+    ...(acceptsClaims(record) ? [`A member proves its balance with ${command("claim")}.`] : []),
   ];
 }
 

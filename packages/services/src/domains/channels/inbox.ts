@@ -1,4 +1,5 @@
 /** Inbox rules for channels. */
+import { nextChannelStep } from "@touchmark/api/channels";
 import { encode, equalBytes, type Id } from "@touchmark/core";
 import {
   acceptsClaims,
@@ -19,24 +20,21 @@ import { accountSource, type InboxSource, recordSource } from "../../indexer/inb
 
 /** For a channel's record on the main chain, from the request for its closure on. */
 function* closureEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
-  const { status, members, closesAt, closure, arbiter } = channel;
+  const { members, closure, arbiter } = channel;
+  const step = nextChannelStep(channel, ctx.now);
+  if (step === undefined) return;
+
+  const { by, action, until, otherwise } = step;
   const isMember = isMe(ctx, ...members.map((it) => it.account));
-  if (isMember && status === "CLOSING") yield entry("channel.anchor", closesAt, "The channel closes.");
+  if (isMember && action === "anchor") yield entry("channel.anchor", until, otherwise);
+  if (closure === undefined) return;
 
-  if (status !== "CLOSED" || closure === undefined) return;
-
-  const byDefault = "The pool is paid out by any claimed balances, or else by net deposits.";
-  const mayRule = ctx.now > closure.agreeBy;
-  if (isMember && !agreesWithAll(ctx, channel, id)) {
-    yield mayRule
-      ? entry("channel.settle", closure.ruleBy, byDefault)
-      : entry("channel.settle", closure.agreeBy, "The arbiter can divide the pool.");
-  }
+  if (isMember && !agreesWithAll(ctx, channel, id)) yield entry("channel.settle", until, otherwise);
   if (isMember && acceptsClaims(channel) && needsClaim(ctx, channel, id)) {
     yield entry("channel.claim", closure.ruleBy, "You may be paid less than your balance.");
   }
-  if (mayRule && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts)) {
-    yield entry("channel.rule", closure.ruleBy, byDefault);
+  if (by === "arbiter" && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts)) {
+    yield entry("channel.rule", until, otherwise);
   }
 }
 

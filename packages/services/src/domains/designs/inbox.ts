@@ -1,4 +1,5 @@
 /** Inbox rules for designs and contests. */
+import { nextContestStep } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import {
   arbiterDraws,
@@ -24,17 +25,17 @@ function* contestEntries(ctx: InboxContext, id: Id<"vers">): Iterable<InboxEntry
   const contest = ctx.get(contests, id);
   if (contest === undefined) return;
   yield* drawEntries(ctx, { kind: "contest", id });
-  const { arbiter, ruling, appeal, contester, until } = contest;
+  const { arbiter, ruling, contester } = contest;
+  const { by, until, otherwise } = nextContestStep(contest);
   const owner = subjectOwner(ctx, { kind: "version", id });
-  if (ruling !== undefined && appeal === undefined) {
+  if (by === "loser") {
     const authors = ctx.get(designVersions, id)?.authors.map((it) => it.payee) ?? [];
-    const hasLost = ruling.upheld
+    const hasLost = ruling?.upheld
       ? isMe(ctx, owner, ...authors) && !isMe(ctx, contester)
       : isMe(ctx, contester);
-    if (hasLost) yield entry("contest.appeal", until, "The ruling takes effect.");
+    if (hasLost) yield entry("contest.appeal", until, otherwise);
   } else if (isMe(ctx, arbiter)) {
-    const next = contest.isReassigned ? "ends" : "passes to another arbiter, if there is one";
-    yield entry("contest.resolve", until, `Without a decision, the contest ${next}.`);
+    yield entry("contest.resolve", until, otherwise);
   } else if (isMe(ctx, owner)) {
     yield entry(
       "contest.answer",

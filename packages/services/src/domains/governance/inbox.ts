@@ -1,4 +1,5 @@
 /** Inbox rules for proposals. */
+import { nextProposalStep } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import {
   actionRuleOf,
@@ -13,31 +14,29 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/i
 import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">): Iterable<InboxEntry> {
-  const { status, votes, closesAt, executesAt, action, openedAt } = proposal;
+  const { status, votes, action, openedAt } = proposal;
+  const step = nextProposalStep(proposal);
+  if (step === undefined) return;
+
   if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
     const kind = isLimitRequest(action, proposal.proposer) ? "proposal.limitRequest" : "proposal.vote";
-    if (votes.some((it) => isMe(ctx, it.participant))) return;
-    if (status === "OPEN") {
-      yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
-    }
-    // G-1: otherwise a validator could hide the proposal with an approval, and withdraw that at the last moment.
-    else if (status === "PASSED") {
-      yield entry(kind, executesAt, "The proposal takes effect only if it still has enough votes.");
-    }
+    // G-1: a proposal that has passed stays in the inbox. Otherwise a validator could hide it with an approval,
+    // and withdraw that at the last moment.
+    if (!votes.some((it) => isMe(ctx, it.participant))) yield entry(kind, step.until, step.otherwise);
     return;
   }
+
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
   const isMember = standing !== "FUND" && memberSince !== undefined && memberSince < openedAt;
   const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
   if (!actionRuleOf(action).veto || !isMember || hasVoted) return;
-  if (status === "OPEN") yield entry("proposal.memberVote", closesAt, "The validators' vote ends.");
-  if (status === "PASSED") {
-    yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");
-  }
+
+  const otherwise = status === "OPEN" ? "The validators' vote ends." : "Without a veto, the proposal takes effect.";
+  yield entry("proposal.memberVote", step.until, otherwise);
 }
 
-function isUndecided({ status }: Proposal): boolean {
-  return status === "OPEN" || status === "PASSED";
+function isUndecided(proposal: Proposal): boolean {
+  return nextProposalStep(proposal) !== undefined;
 }
 
 export const GOVERNANCE_INBOX: readonly InboxSource[] = [
@@ -48,7 +47,7 @@ export const GOVERNANCE_INBOX: readonly InboxSource[] = [
       proposals: (it) => (isUndecided(it) && !isLimitRequest(it.action, it.proposer) ? [EVERYONE] : []),
       public: (it) => (isUndecided(it) ? [EVERYONE] : []),
     },
-    deadline: ({ status, closesAt, executesAt }) => (status === "PASSED" ? executesAt : closesAt),
+    deadline: (it) => nextProposalStep(it)?.until,
     readsFor: () => [EVERYONE],
     entries: proposalEntries,
   }),

@@ -1,13 +1,14 @@
+import { nextInvoiceStep } from "@touchmark/api";
 import { type Invoice, invoices } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
-function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice): Iterable<InboxEntry> {
-  if (!isMe(ctx, debtor)) return;
-  if (status === "OPEN") {
-    yield entry("invoice.pay", dueAt, "Your balance is debited. If it is too low, you are in default.");
-  }
-  if (status === "DEFAULTED") {
+function* invoiceEntries(ctx: InboxContext, invoice: Invoice): Iterable<InboxEntry> {
+  if (!isMe(ctx, invoice.debtor)) return;
+
+  const step = nextInvoiceStep(invoice);
+  if (step !== undefined) yield entry("invoice.pay", step.until, step.otherwise);
+  if (invoice.status === "DEFAULTED") {
     yield entry(
       "invoice.pay",
       undefined,

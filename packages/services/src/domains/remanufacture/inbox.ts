@@ -1,19 +1,18 @@
+import { nextCoreStep } from "@touchmark/api/remanufacture";
 import type { Id } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
-const REFUNDED = "The buyer gets the deposit back.";
-
 function* coreEntries(ctx: InboxContext, deposit: CoreDeposit, id: Id<"core">): Iterable<InboxEntry> {
   yield* drawEntries(ctx, { kind: "core", id });
-  const { status, buyer, seller, dispute, until } = deposit;
-  if (status === "HELD" && isMe(ctx, buyer)) {
-    yield entry("core.return", until, "The seller keeps your deposit.");
+
+  const step = nextCoreStep(deposit);
+  const parties = { buyer: deposit.buyer, seller: deposit.seller, arbiter: deposit.dispute?.arbiter };
+  if (step !== undefined && isMe(ctx, parties[step.by])) {
+    yield entry(`core.${step.action}`, step.until, step.otherwise);
   }
-  if (status === "RETURNED" && isMe(ctx, seller)) yield entry("core.review", until, REFUNDED);
-  if (status === "DISPUTED" && isMe(ctx, dispute?.arbiter)) yield entry("core.rule", until, REFUNDED);
 }
 
 export const REMANUFACTURE_INBOX: readonly InboxSource[] = [

@@ -1,3 +1,4 @@
+import { nextRfqStep, rfqRevealStep } from "@touchmark/api";
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { currentArbiter, isInProduction, isOrderEnded, type Order, orders, rfqs } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
@@ -6,7 +7,7 @@ import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-so
 import { examineMakers } from "./makers.ts";
 import { orderEntries } from "./order-inbox.ts";
 import { loadProcesses } from "./order-process.ts";
-import { bidEntries, buyerEntries, makerEntries, revealDeadline, sealedBidders } from "./rfq-inbox.ts";
+import { bidEntries, buyerEntries, makerEntries, sealedBidders } from "./rfq-inbox.ts";
 import { matchOf } from "./rfq-matches.ts";
 
 /** Only the buyer and a maker that has committed itself have signed an order. */
@@ -51,14 +52,14 @@ export const TRADE_INBOX: readonly InboxSource[] = [
   }),
   recordSource("rfq", rfqs, {
     name: "rfqChoice",
-    parties: { ownSigned: ({ status, buyer }) => (status === "CHOOSING" ? [buyer] : []) },
+    parties: { ownSigned: (it) => (nextRfqStep(it)?.by === "buyer" ? [it.buyer] : []) },
     deadline: (it) => it.until,
     entries: buyerEntries,
   }),
   recordSource("rfq", rfqs, {
     name: "sealedBid",
     parties: { ownSigned: (rfq, { state }) => sealedBidders(state, rfq) },
-    deadline: revealDeadline,
+    deadline: (it) => rfqRevealStep(it)?.until,
     entries: bidEntries,
   }),
   recordSource("rfq", rfqs, {

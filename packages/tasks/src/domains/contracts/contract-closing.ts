@@ -1,5 +1,6 @@
 /** Returning the unit of a service contract, and disputes. */
 
+import { contractOutcomeWithoutRuling } from "@touchmark/api/contracts";
 import { InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import { Amount, type Digest, equalBytes, type Id } from "@touchmark/core";
@@ -140,15 +141,14 @@ const OTHER_SIDE = { provider: "customer", customer: "provider" } as const;
 const DISPUTABLE = ["ACTIVE", "SUSPENDED", "ENDED", "RETURNED"] as const;
 
 function disputeNotes(contract: Contract): readonly string[] {
-  if (!isContractRunning(contract)) {
-    return [
-      `Without a ruling, the deposit goes to the ${contract.status === "RETURNED" ? "customer" : "provider"}.`,
-    ];
-  }
+  const isFinal = !isContractRunning(contract);
+  const withoutRuling = `Without a ruling, ${contractOutcomeWithoutRuling(contract, isFinal)}.`;
+  if (isFinal) return [withoutRuling];
+
   return [
     "The contract continues, and needs funds as before. Its charges stay in escrow until the dispute ends.",
     "The arbiter can refund those charges, cancel arrears and end the term. Earlier payments are final.",
-    "Without a ruling, the provider gets the held charges.",
+    withoutRuling,
   ];
 }
 

@@ -1,5 +1,6 @@
 /** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 
+import { nextContestStep } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, formatTimestamp } from "@touchmark/client/text";
 import { Amount, type Id, idToText, must } from "@touchmark/core";
@@ -141,14 +142,15 @@ async function requireContest(client: TaskClient, id: Id<"vers">): Promise<Conte
 export async function describeContest(client: TaskClient, contest: Contest): Promise<string> {
   const { arbiter, ruling, appeal } = contest;
   const name = (id: Id<"acct">) => participantName(client, id);
-  const time = formatTimestamp(contest.until);
+  const step = nextContestStep(contest);
+  const time = formatTimestamp(step.until);
   const parts = [`by ${await name(contest.contester)}`];
   if (ruling !== undefined) {
     parts.push(`${ruling.upheld ? "upheld" : "dismissed"} by ${await name(ruling.by)}`);
   }
   if (appeal !== undefined) parts.push(`appealed by ${await name(appeal.by)}`);
-  if (arbiter !== undefined) parts.push(`and ${await name(arbiter)} decides by ${time}`);
-  else if (ruling !== undefined && appeal === undefined) parts.push(`and open to an appeal until ${time}`);
+  if (step.by === "loser") parts.push(`and open to an appeal until ${time}`);
+  else if (arbiter !== undefined) parts.push(`and ${await name(arbiter)} decides by ${time}`);
   else parts.push(`and waiting for an arbiter until at least ${time}`);
   return parts.join(", ");
 }

@@ -1,4 +1,4 @@
-import { isInPeriod } from "@touchmark/api";
+import { isInPeriod, nextProposalStep } from "@touchmark/api";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import {
   followerRoster,
@@ -83,8 +83,8 @@ export const showProposal = read({
           (item) => item.participant(label, (id) => id),
         )
         .only("text", "json");
-    const timeIf = (status: Proposal["status"], label: string, time: "closesAt" | "executesAt") =>
-      out.time(label, ({ record }) => (record.status === status ? record[time] : undefined));
+    const deadlineIf = (status: Proposal["status"], label: string) =>
+      out.time(label, ({ record }) => (record.status === status ? nextProposalStep(record)?.until : undefined));
     return {
       proposal: out.text("Proposal", (it) => idToText("prop", it.id)).only("text", "json"),
       record: out.raw(proposals.value, (it) => it.record),
@@ -110,9 +110,9 @@ export const showProposal = read({
         .only("text"),
       proposer: out.participant("Proposed by", (it) => it.record.proposer).only("web"),
       opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
-      closesAt: timeIf("OPEN", "Voting closes", "closesAt"),
-      executesAt: timeIf("PASSED", "Executes", "executesAt"),
-      executedAt: timeIf("EXECUTED", "Executed", "executesAt"),
+      closesAt: deadlineIf("OPEN", "Voting closes"),
+      executesAt: deadlineIf("PASSED", "Executes"),
+      executedAt: out.time("Executed", ({ record }) => (record.status === "EXECUTED" ? record.executesAt : undefined)),
       activation: out.text("Activation", (it) => it.activation?.expected ?? describeSettingDelay(it.record)),
       support: out.text("Reported support", (it) => it.activation?.support),
       warnings: out.warnings((it) => it.activation?.warnings),

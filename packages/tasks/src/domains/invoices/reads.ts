@@ -1,3 +1,4 @@
+import { nextInvoiceStep } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import {
@@ -66,12 +67,13 @@ async function loadInvoice(client: TaskClient, id: Id<"inv">) {
   );
   const parts = found.filter((it) => it !== undefined);
 
+  const step = nextInvoiceStep(invoice);
   const hidden = parts.reduce<number>((rest, it) => rest - it.record.amount, invoice.amount);
   const notes = [
     hidden > 0 &&
       `Receivables for ${await client.money(hidden, invoice.currency)} are private to their holders. One payment reaches them all.`,
     ORIGINS[invoice.origin],
-    status === "OPEN" && "What is still unpaid on the due date is debited from the debtor's balance.",
+    step !== undefined && `If the ${step.by} has not paid by ${formatDeadline(step.until)}: ${step.otherwise}`,
     isOwed(invoice) && describeLateInterest(invoice.lateInterest),
     recourseUntil !== undefined &&
       `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,

@@ -1,4 +1,5 @@
-import { coreDeposits } from "@touchmark/state";
+import { nextCoreStep } from "@touchmark/api/remanufacture";
+import { type CoreDeposit, coreDeposits } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
@@ -7,10 +8,12 @@ import { downloadHints } from "../service/unit-cases.ts";
 import { resolveCoreDeposit } from "./cores.ts";
 import { coreDepositState } from "./states.ts";
 
-const DEADLINES: Readonly<Record<string, string>> = {
-  HELD: "to return a unit",
-  RETURNED: "automatic refund",
-};
+const DUTIES = { return: "return a used unit", review: "accept or dispute the unit", rule: "rule" } as const;
+
+function deadlineNote(deposit: CoreDeposit): string | undefined {
+  const step = nextCoreStep(deposit);
+  return step && `for the ${step.by} to ${DUTIES[step.action]}. After that: ${step.otherwise}`;
+}
 
 export const coreDepositList = entityList(coreDeposits, {
   title: "Core deposits",
@@ -41,7 +44,7 @@ export const showCoreDeposit = read({
   output: (out) => ({
     ...out.record(coreDeposits, (it) => it),
     ...coreDepositList.columns,
-    deadline: out.time("Deadline", (it) => it.record.until).note((it) => DEADLINES[it.record.status]),
+    deadline: out.time("Deadline", (it) => it.record.until).note((it) => deadlineNote(it.record)),
     arbiter: out.participant("Arbiter", (it) => it.record.dispute?.arbiter),
     dispute: out.reference("Dispute", "file", (it) => it.dispute),
   }),

@@ -1,7 +1,7 @@
-import { getBestPrice } from "@touchmark/api";
+import { getBestPrice, nextRfqStep, type RfqStep } from "@touchmark/api";
 import { formatShare } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
-import { type Bid, BPS, bids, type Eligibility, type Rfq, rfqs, standards } from "@touchmark/state";
+import { type Bid, BPS, bids, type Eligibility, rfqs, standards } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import { tableColumns } from "../../declarations/output-kinds.ts";
 import { read } from "../../declarations/read.ts";
@@ -15,10 +15,10 @@ import { describeGoods, describeTerms } from "./order-summary.ts";
 import { awardedOrder, readBids } from "./rfqs.ts";
 import { bidState, rfqState } from "./states.ts";
 
-const NEXT_TASKS: Partial<Record<Rfq["status"], string>> = {
-  OPEN: "trade.bid.create",
-  REVEALING: "trade.bid.reveal",
-  CHOOSING: "trade.rfq.choose",
+const NEXT_TASKS: Readonly<Record<RfqStep["action"], string>> = {
+  bid: "trade.bid.create",
+  reveal: "trade.bid.reveal",
+  choose: "trade.rfq.choose",
 };
 
 const rfqSubject = subjectField(
@@ -98,11 +98,14 @@ export const showRfq = read({
       openTo: out.text("Open to", (it) => it.openTo),
       bidCount: out.integer("Bids", (it) => it.rfq.bids.length),
       order: out.reference("Order", "ordr", (it) => it.order).only("text", "json"),
-      deadline: out.time("Deadline", (it) => it.rfq.until).only("text", "json"),
-      next: out.step("Next", ({ id, rfq: { status, buyer } }) => {
-        const task = NEXT_TASKS[status];
-        if (task === undefined) return undefined;
-        return [suggest(task, idToText("rfq", id)), status === "CHOOSING" ? buyer : undefined];
+      deadline: out
+        .time("Deadline", (it) => nextRfqStep(it.rfq)?.until)
+        .note((it) => nextRfqStep(it.rfq)?.otherwise)
+        .only("text", "json"),
+      next: out.step("Next", ({ id, rfq }) => {
+        const step = nextRfqStep(rfq);
+        if (step === undefined) return undefined;
+        return [suggest(NEXT_TASKS[step.action], idToText("rfq", id)), step.by === "buyer" ? rfq.buyer : undefined];
       }),
       bids: out.table(
         "Bids",
@@ -150,7 +153,7 @@ export const rfqList = entityList(rfqs, {
     bids: out
       .text("Bids", ({ record: it }) => `${it.bids.length}${it.bidding.kind === "sealed" ? " (sealed)" : ""}`)
       .wide(),
-    deadline: out.time("Deadline", (it) => it.record.until, { isRelative: true }).wide(),
+    deadline: out.time("Deadline", (it) => nextRfqStep(it.record)?.until, { isRelative: true }).wide(),
     maxUnitPrice: out.moneyIn((it) => it.record.agreement.currency)(
       "Up to, each",
       (it) => it.record.maxUnitPrice,

@@ -1,3 +1,4 @@
+import { channelRulingStep, nextChannelStep } from "@touchmark/api/channels";
 import type { Channel } from "@touchmark/state";
 import type { ChannelSummary } from "@touchmark/tasks/internal/channels";
 import { useClient } from "../../account/account.ts";
@@ -14,8 +15,9 @@ const CLOSURE_REASONS: Readonly<Record<NonNullable<Channel["closure"]>["reason"]
 /** Explains any status that needs a member's attention. */
 export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) {
   const { record, unclaimed, anchorExpiry } = summary;
-  const { name, status, closesAt, closure } = record;
+  const { name, status, closure } = record;
   const now = useClient().now();
+  const step = nextChannelStep(record, now);
   const relay = <code>touchmark channel relay {name}</code>;
 
   if (status === "PROPOSED") {
@@ -26,10 +28,10 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
     );
   }
 
-  if (status === "CLOSING" && closesAt !== undefined) {
+  if (step?.action === "anchor") {
     return (
       <Notice tone="warning" title="A member has requested the closure">
-        Deposits have stopped. The channel closes on <Time value={closesAt} />, unless {relay} anchors a
+        Deposits have stopped. The channel closes on <Time value={step.until} />, unless {relay} anchors a
         recent block first.
       </Notice>
     );
@@ -41,12 +43,12 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
     );
   }
 
-  if (closure !== undefined) {
+  const ruling = channelRulingStep(record);
+  if (closure !== undefined && step !== undefined && ruling !== undefined) {
     return (
       <Notice tone="warning" title={CLOSURE_REASONS[closure.reason]}>
-        The members can agree how to divide the pool. From <Time value={closure.agreeBy} />, the arbiter can
-        divide it. On <Time value={closure.ruleBy} />, it is divided by any claimed balances, or else by net
-        deposits.
+        The members can agree how to divide the pool. The arbiter can rule{" "}
+        {step.by === "arbiter" ? "now" : <>after <Time value={step.until} /></>}. Without an agreement or a ruling by <Time value={ruling.until} />: {ruling.otherwise}
       </Notice>
     );
   }

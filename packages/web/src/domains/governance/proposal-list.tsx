@@ -1,3 +1,4 @@
+import { nextProposalStep } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
@@ -29,12 +30,12 @@ function ProposalLink({ id }: Pick<Row, "id">) {
   );
 }
 
-function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row, "record">) {
-  const pending = status === "OPEN" ? (["Closes", closesAt] as const) : (["Executes", executesAt] as const);
-  const [label, time = openedAt] = status === "OPEN" || status === "PASSED" ? pending : ["Opened"];
+function Timing({ record }: Pick<Row, "record">) {
+  const step = nextProposalStep(record);
+  const pending = record.status === "OPEN" ? "Closes" : "Executes";
   return (
     <span class="muted">
-      {label} <Time value={time} relative />
+      {step ? pending : "Opened"} <Time value={step?.until ?? record.openedAt} relative />
     </span>
   );
 }

@@ -1,7 +1,8 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
+import { nextRfqStep, type RfqStep, rfqRevealStep } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
-import { rfqs } from "@touchmark/state";
+import { type Rfq, rfqs } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks/internal";
 import * as trade from "@touchmark/tasks/trade";
 import { RecordTasks, TaskButton } from "../../tasks/task-controls.tsx";
@@ -23,7 +24,7 @@ function Action({ view }: { readonly view: RfqView }) {
       </ButtonLink>
     );
   }
-  if (rfq.status === "REVEALING" && ownBid?.status === "SEALED") {
+  if (nextRfqStep(rfq)?.action === "reveal" && ownBid?.status === "SEALED") {
     return (
       <TaskButton
         variant="primary"
@@ -35,54 +36,53 @@ function Action({ view }: { readonly view: RfqView }) {
   return <RecordTasks tasks={TASKS} entity={rfqs} id={id} record={rfq} primary={[trade.createBid]} />;
 }
 
-/** A heading, and what follows the deadline or what happened. */
-function statusTexts({ rfq, isBuyer }: RfqView): readonly [string, string] {
-  const decision = rfq.chooseBy === undefined ? "the lowest price wins" : "the buyer chooses a winner";
-  switch (rfq.status) {
-    case "OPEN":
-      return [
-        "Makers can bid",
-        `After that, ${rfq.bidding.kind === "sealed" ? "makers reveal their prices, and " : ""}${decision}.`,
-      ];
-    case "REVEALING":
-      return ["Makers reveal their prices", `After that, ${decision}.`];
-    case "CHOOSING":
-      return [
-        isBuyer ? "Your turn: choose a bid" : "The buyer is choosing a bid",
-        "After that, the bidders share the buyer's deposit.",
-      ];
-    case "AWARDED":
-      return ["A bid has won", "It became an accepted order."];
-    case "CANCELLED":
-      return ["The buyer cancelled this request", "The bidders' deposits were returned."];
-    case "FAILED":
-      return ["This request ended without a winner", "The money for the order returned to the buyer."];
+const HEADINGS: Readonly<Record<RfqStep["action"], string>> = {
+  bid: "Makers can bid",
+  reveal: "Makers reveal their prices",
+  choose: "The buyer is choosing a bid",
+};
+
+/** A heading, and what happened. */
+function endingTexts({ status }: Rfq): readonly [string, string] {
+  if (status === "AWARDED") return ["A bid has won", "It became an accepted order."];
+  if (status === "CANCELLED") return ["The buyer cancelled this request", "The bidders' deposits were returned."];
+  return ["This request ended without a winner", "The money for the order returned to the buyer."];
+}
+
+function Progress({ view: { rfq, isBuyer } }: { readonly view: RfqView }) {
+  const step = nextRfqStep(rfq);
+  if (step === undefined) {
+    const [heading, text] = endingTexts(rfq);
+    return (
+      <div>
+        <h2>{heading}</h2>
+        <p class="muted small">{text}</p>
+      </div>
+    );
   }
+
+  return (
+    <div>
+      <h2>{step.by === "buyer" && isBuyer ? "Your turn: choose a bid" : HEADINGS[step.action]}</h2>
+      <p class="muted small">
+        Until <Time value={step.until} />. After that: {step.otherwise}
+      </p>
+    </div>
+  );
 }
 
 export function RfqNextStep({ view }: { readonly view: RfqView }) {
   const { rfq, ownBid, unmetCriteria } = view;
-  const [heading, text] = statusTexts(view);
+  const reveal = rfq.until !== undefined && ownBid?.status === "SEALED" ? rfqRevealStep(rfq) : undefined;
   return (
     <Card>
       <div class="row-between next-step">
-        <div>
-          <h2>{heading}</h2>
-          <p class="muted small">
-            {rfq.until !== undefined && (
-              <>
-                Until <Time value={rfq.until} />.{" "}
-              </>
-            )}
-            {text}
-          </p>
-        </div>
+        <Progress view={view} />
         <Action view={view} />
       </div>
-      {rfq.until !== undefined && rfq.bidding.kind === "sealed" && ownBid?.status === "SEALED" && (
+      {reveal !== undefined && (
         <Notice tone="warning" title="You must reveal your bid">
-          Reveal it after bidding closes and by <Time value={rfq.bidding.revealsBy} />, or you lose your
-          deposit.
+          Reveal it after bidding closes and by <Time value={reveal.until} />, or you lose your deposit.
         </Notice>
       )}
       {unmetCriteria.length > 0 && (
