@@ -1,8 +1,10 @@
 /** The statements, inboxes, search and metrics of a main chain and its channel. */
 import { op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { Amount, DAY, HOUR, idToText, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { type AppliedBlock, channelAnchors, channels } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { nextStep } from "../../../packages/cli/src/domains/channels/channel-output.ts";
 import {
   CHANNELS_REPORTED_MAX,
   channelMetricsOf,
@@ -30,17 +32,36 @@ function openChannel() {
     blocks: recorded.get(chain) ?? [],
   });
   const storedOf = (chain: MemoryChain) => new FakeChainReader(chain.start.writes, historyOf(chain).blocks);
-  /** Every item, as "participant action". */
-  const inbox = async (chain: MemoryChain) => {
+  const inboxes = (chain: MemoryChain) => {
     const names = chain === main ? [...MEMBERS, "cast", "arbiter"] : MEMBERS;
     const people = new Map(names.map((it) => [it, chain.id(it)]));
-    const found = await inboxesOf({ ...historyOf(chain), view: chain.view }, people, chain.now);
-    return [...found].flatMap(([name, { items }]) => items.map((it) => `${name} ${it.action}`));
+    return inboxesOf({ ...historyOf(chain), view: chain.view }, people, chain.now);
   };
+  /** Every item, as "participant action". */
+  const inbox = async (chain: MemoryChain) =>
+    [...(await inboxes(chain))].flatMap(([name, { items }]) => items.map((it) => `${name} ${it.action}`));
   const metrics = (chain: MemoryChain) =>
     channelMetricsOf(storedOf(chain), chain.now, chain === main ? undefined : supply.record.anchorTimeout);
   const vote = (name: string) => main.run(name, op("channel.close", { channel: supply.id, approves: true }));
-  return { main, supply, historyOf, storedOf, inbox, metrics, vote };
+  return { main, supply, historyOf, storedOf, inboxes, inbox, metrics, vote };
+}
+
+/** The last lines of `touchmark channel show`. */
+function shownStep(main: MemoryChain, { id, record }: TestChannel): string {
+  const summary = {
+    id,
+    record,
+    me: undefined,
+    arbiterName: "arbiter",
+    accounts: [],
+    unclaimed: [],
+    anchorExpiry: main.now,
+    pools: undefined,
+    main: { anchor: main.require(channelAnchors, id), pending: undefined, balances: [] },
+    channel: undefined,
+    channelError: undefined,
+  };
+  return nextStep({ summary, name: record.name, now: main.now, absent: [], outage: undefined }).join(" ");
 }
 
 test("statements on both chains show deposits, withdrawals, refunds and payouts, and add up", async () => {
@@ -108,7 +129,11 @@ test("the inbox shows an overdue transfer to its sender, and an expired anchor t
 });
 
 test("the inbox leads the members and then the arbiter through a closure", async () => {
-  const { main, supply, inbox, vote } = openChannel();
+  const { main, supply, inboxes, inbox, vote } = openChannel();
+  const firstItem = async (name: string) => {
+    const { deadline, otherwise } = must((await inboxes(main)).get(name)?.items[0], `the item of ${name}`);
+    return { until: timeToText(must(deadline, "a deadline")), otherwise };
+  };
   supply.deposit("acme", 500);
   vote("acme");
   expect(await inbox(main)).toEqual(["bolt channel.close"]);
@@ -127,8 +152,12 @@ test("the inbox leads the members and then the arbiter through a closure", async
   expect(await inbox(main)).toEqual(["bolt channel.settle"]);
   main.run("bolt", op("channel.settle", allTo("bolt")));
   expect(await inbox(main)).toEqual(both);
+  expect(shownStep(main, supply)).toContain(`The arbiter can rule after ${(await firstItem("acme")).until}`);
   main.clock.advance(must(supply.record.closure, "the closure").agreeBy - main.now + MINUTE);
   expect(await inbox(main)).toEqual([...both, "arbiter channel.rule"]);
+  const { until, otherwise } = await firstItem("arbiter");
+  expect(shownStep(main, supply)).toContain("The arbiter can rule now");
+  expect(shownStep(main, supply)).toContain(`by ${until}: ${otherwise}`);
   main.run("arbiter", op("channel.rule", allTo("acme")));
   expect(await inbox(main)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { channelRulingStep } from "@touchmark/api/channels";
 import { ClientError, op } from "@touchmark/client";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Amount, addNanos, DAY, equalBytes, HOUR, MINUTE, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
@@ -355,6 +356,7 @@ test("a relayer reports an anchored block that its own node did not make, and co
   expect((await drain())[0]).toBe("fork main");
   expect(main.require(channelAnchors, id).height).toBe(twin.height);
   expect(supply.record.closure?.reason).toBe("fork");
+  expect(channelRulingStep(supply.record)?.otherwise).toBe("The pool is divided by net deposits.");
   expect(chain.require(channelLink, SINGLETON_KEY).isClosed).toBe(true);
 });
 

@@ -2,6 +2,7 @@ import * as designs from "@touchmark/tasks/designs";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { expect } from "vitest";
 import { drawnArbiter } from "../../../../test/support/stories/arbiters.ts";
+import { inboxLines } from "../../../../test/support/stories/inbox-lines.ts";
 import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 
 const publish = (story: Story, flags = "") =>
@@ -73,6 +74,11 @@ taskStories("designs", {
       "--dismiss": "--uphold",
       "--as arbiter": `--as ${arbiter}`,
     });
+
+    const item = (await inboxLines(story, "ada")).find((it) => it.action === "contest.appeal");
+    const shown = (await story.run('design show "Wheel hub" --as ada')).replaceAll(/\s+/g, " ");
+    expect(shown).toContain(`open to an appeal until ${item?.deadline}`);
+
     await story.example(designs.appealContest);
     expect(await story.run('design show "Wheel hub" --as ada')).toContain("appealed by ada");
   },

@@ -10,6 +10,7 @@ import { setRateCard } from "@touchmark/tasks/shop";
 import { expect, vi } from "vitest";
 import { PAYER_IBAN } from "../../../../test/support/bank-files.ts";
 import { expectShopDemoAllowed, expectShopDemoRefused } from "../../../../test/support/stories/demos.ts";
+import { inboxLines } from "../../../../test/support/stories/inbox-lines.ts";
 import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 import { lockWithdrawal, startBankServer } from "../../../../test/support/stories/withdrawals.ts";
 
@@ -73,7 +74,10 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run(`trade bid reveal ${rfq} --as mia`);
     await story.run("pay transfer 'Community fund' 1.00 --as sue");
     const { proposal } = await story.example(governance.proposeSpending);
-    expect(await story.run("inbox --json --as mia")).toContain(proposal);
+    const { executesAt } = await story.json(`governance proposal show ${proposal} --as operator-0`);
+    expect(await inboxLines(story, "mia")).toContainEqual(
+      expect.objectContaining({ record: proposal, deadline: executesAt }),
+    );
     expect(await story.run(`governance proposal vote ${proposal} no --as mia`)).toContain("1 against");
     await story.run(`governance proposal vote ${proposal} no --as sue`);
     expect(await story.failure(`governance proposal vote ${proposal} yes --as sue`)).toContain(

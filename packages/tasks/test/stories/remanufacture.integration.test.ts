@@ -1,6 +1,8 @@
+import { must } from "@touchmark/core";
 import * as remanufacture from "@touchmark/tasks/remanufacture";
 import * as service from "@touchmark/tasks/service";
 import { expect } from "vitest";
+import { inboxLines } from "../../../../test/support/stories/inbox-lines.ts";
 import { make } from "../../../../test/support/stories/stock.ts";
 import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 
@@ -16,12 +18,26 @@ async function makeHubs(story: Story): Promise<void> {
   await make(story, "Wheel hub", 2);
 }
 
+/** The inbox and `show` agree on the deposit's next step. The page's card has the same fields as `show`. */
+async function expectNextStep(story: Story, name: string, role: string): Promise<void> {
+  const item = (await inboxLines(story, name)).find((it) => it.action.startsWith("core."));
+  const { record, deadline, otherwise } = must(item, `the item of ${name}`);
+
+  const line = `service core show ${record} --as mia`;
+  expect(await story.json(line)).toMatchObject({ deadline });
+  const text = (await story.run(line)).replaceAll(/\s+/g, " ");
+  expect(text).toContain(`for the ${role} to`);
+  expect(text).toContain(otherwise);
+}
+
 /** Cy has bought WHEEL-HUB-2 with a deposit of 5.00 EUR, and returns WHEEL-HUB-1. */
 async function returnCore(story: Story): Promise<void> {
   await makeHubs(story);
   await sell(story, "WHEEL-HUB-1", "cy");
   await sell(story, "WHEEL-HUB-2", "cy", "--price 12 --core-deposit 5");
+  await expectNextStep(story, "cy", "buyer");
   await story.example(remanufacture.returnCore);
+  await expectNextStep(story, "mia", "seller");
 }
 
 taskStories("remanufacture", {
@@ -57,7 +73,8 @@ taskStories("remanufacture", {
     const changes = await story.watchBalances("mia");
     await story.example(remanufacture.disputeCore);
     story.advance("1h");
-    const [, arbiter] = /arbiter +(\S+)/.exec(await story.read(remanufacture.showCoreDeposit)) ?? [];
+    const [, arbiter = ""] = /^ *arbiter +(\S+)/m.exec(await story.read(remanufacture.showCoreDeposit)) ?? [];
+    await expectNextStep(story, arbiter, "arbiter");
     await story.example(remanufacture.ruleOnCore, { "--as arbiter": `--as ${arbiter}` });
     expect(await changes()).toEqual({ mia: 500 });
   },

@@ -1,22 +1,16 @@
 /** The inbox, the page and `show` agree on who must act on a record, until when, and what happens otherwise. */
 import { must } from "@touchmark/core";
 import { h } from "preact";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { operatorDevnet, scratchFile } from "../../../../test/support/devnet.ts";
+import { type InboxLine, inboxLines } from "../../../../test/support/stories/inbox-lines.ts";
 import * as network from "../../src/network/network.ts";
 import { recordHref } from "../../src/records/ids.ts";
 import { Pages } from "../../src/shell/pages.tsx";
 import { Screen } from "../forms/screen.ts";
 
 const BLOCK_WAIT = { timeout: 60_000, interval: 100 };
-const PAST_DEADLINE_MS = 1_000;
-
-interface InboxItem {
-  readonly action: string;
-  readonly record: string;
-  readonly deadline: string;
-  readonly otherwise: string;
-}
+const SECOND_MS = 1_000;
 
 interface ShownRfq {
   readonly status: string;
@@ -31,16 +25,14 @@ afterAll(async () => {
 });
 
 beforeAll(async () => {
-  await devnet.run(`design create ${scratchFile("gear.dwg", "gear")} --title Gear --price 1 --policy open --as ada`);
+  await devnet.run(
+    `design create ${scratchFile("gear.dwg", "gear")} --title Gear --price 1 --policy open --as ada`,
+  );
 });
 
-async function inboxOf(name: string): Promise<readonly InboxItem[]> {
-  return (await devnet.json<{ items: InboxItem[] }>(`inbox --as ${name}`)).items;
-}
-
 /** Returns the actor's inbox item for the record, and checks that the other party has none. */
-async function awaitedItem(id: string, actor: string, other: string): Promise<InboxItem> {
-  const find = async (name: string) => (await inboxOf(name)).find((it) => it.record === id);
+async function awaitedItem(id: string, actor: string, other: string): Promise<InboxLine> {
+  const find = async (name: string) => (await inboxLines(devnet, name)).find((it) => it.record === id);
   const item = await vi.waitFor(async () => must(await find(actor), `the item of ${actor}`), BLOCK_WAIT);
   expect(await find(other)).toBeUndefined();
   return item;
@@ -54,13 +46,16 @@ async function openAs(viewer: string): Promise<Screen> {
 /** The text and the times of the first element of a page that matches the selector. */
 async function readPage(screen: Screen, path: string, selector: string) {
   await screen.show(h(Pages, {}), path);
-  const element = must(screen.body.querySelector(selector) ?? undefined, `${selector} on ${path}`);
-  const times = [...element.querySelectorAll("time")].map((it) => it.getAttribute("datetime"));
-  return { text: element.textContent, times };
+  const element = must(screen.window.document.querySelector(selector) ?? undefined, `${selector} on ${path}`);
+  const times = [...element.querySelectorAll("time")].map((it) =>
+    Date.parse(it.getAttribute("datetime") ?? ""),
+  );
+  return { text: element.textContent, seconds: times.map((it) => Math.floor(it / SECOND_MS)) };
 }
 
-function pageTime(deadline: string): string {
-  return new Date(deadline).toISOString();
+/** A command's JSON has whole seconds. */
+function secondsOf(deadline: string): number {
+  return Date.parse(deadline) / SECOND_MS;
 }
 
 /** A terminal wraps long sentences. */
@@ -68,35 +63,34 @@ async function shownText(line: string): Promise<string> {
   return (await devnet.run(line)).replaceAll(/\s+/g, " ");
 }
 
-test("all views give the same deadline for a vote", async () => {
-  const id = must((await devnet.json("governance proposal create set fundBps 200 --as operator-0"))["proposal"], "id");
-  console.log(await devnet.run(`governance proposal show ${id} --as operator-0 --json`), await inboxOf("operator-1").catch(String));
-});
-
 test("all views give the same due date of an invoice, and the same consequence", async () => {
-  const owed = (await inboxOf("cy")).find((it) => it.action === "invoice.pay");
-  console.log(await devnet.run("finance invoice list --as mia"), owed);
-  const { record, deadline, otherwise } = must(owed, "an open invoice");
+  await devnet.run("order create Gear --maker mia --quantity 1 --price 100 --payment-terms 60d --as cy");
+  for (const step of ["order accept", "production job start", "production job finish", "order ship"]) {
+    await devnet.run(`${step} Gear --as mia`);
+  }
+  const id = must((await devnet.json("order receive Gear --as cy"))["invoice"], "the invoice");
 
-  expect(await devnet.json(`finance invoice show ${record} --as mia`)).toMatchObject({ dueAt: deadline });
-  expect(await shownText(`finance invoice show ${record} --as mia`)).toContain(otherwise);
+  const { action, deadline, otherwise } = await awaitedItem(id, "cy", "mia");
+  expect(action).toBe("invoice.pay");
+  expect(await devnet.json(`finance invoice show ${id} --as mia`)).toMatchObject({ dueAt: deadline });
+  expect(await shownText(`finance invoice show ${id} --as mia`)).toContain(otherwise);
 
-  const page = await readPage(await openAs("mia"), recordHref(record), "main");
-  expect(page.times).toContain(pageTime(deadline));
+  const page = await readPage(await openAs("mia"), recordHref(id), "body");
+  expect(page.seconds).toContain(secondsOf(deadline));
   expect(page.text).toContain(otherwise);
 });
 
-test.describe("a sealed RFQ whose buyer chooses", () => {
+describe("a sealed RFQ whose buyer chooses", () => {
   let id = "";
   const show = () => devnet.json<ShownRfq>(`trade rfq show ${id} --as cy`);
 
-  async function expectAgreement(item: InboxItem, task: string, heading: string): Promise<void> {
+  async function expectAgreement(item: InboxLine, task: string, heading: string): Promise<void> {
     const { deadline, otherwise } = item;
     expect(await show()).toMatchObject({ deadline, next: { task } });
     expect(await shownText(`trade rfq show ${id} --as cy`)).toContain(otherwise);
 
     const page = await readPage(await openAs("cy"), recordHref(id), ".next-step");
-    expect(page.times).toEqual([pageTime(deadline)]);
+    expect(page.seconds).toEqual([secondsOf(deadline)]);
     expect(page.text).toContain(heading);
     expect(page.text).toContain(otherwise);
   }
@@ -116,7 +110,7 @@ test.describe("a sealed RFQ whose buyer chooses", () => {
   test("waits for the bidders in all views after bidding closes", async () => {
     await devnet.run(`trade bid create ${id} --price 12 --as mia`);
     vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true });
-    vi.setSystemTime(Date.parse((await show()).deadline) + PAST_DEADLINE_MS);
+    vi.setSystemTime(Date.parse((await show()).deadline) + SECOND_MS);
     await expect.poll(show, BLOCK_WAIT).toMatchObject({ status: "REVEALING" });
 
     const item = await awaitedItem(id, "mia", "cy");

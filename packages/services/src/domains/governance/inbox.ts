@@ -31,7 +31,8 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
   const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
   if (!actionRuleOf(action).veto || !isMember || hasVoted) return;
 
-  const otherwise = status === "OPEN" ? "The validators' vote ends." : "Without a veto, the proposal takes effect.";
+  const otherwise =
+    status === "OPEN" ? "The validators' vote ends." : "Without a veto, the proposal takes effect.";
   yield entry("proposal.memberVote", step.until, otherwise);
 }
 

@@ -84,7 +84,9 @@ export const showProposal = read({
         )
         .only("text", "json");
     const deadlineIf = (status: Proposal["status"], label: string) =>
-      out.time(label, ({ record }) => (record.status === status ? nextProposalStep(record)?.until : undefined));
+      out.time(label, ({ record }) =>
+        record.status === status ? nextProposalStep(record)?.until : undefined,
+      );
     return {
       proposal: out.text("Proposal", (it) => idToText("prop", it.id)).only("text", "json"),
       record: out.raw(proposals.value, (it) => it.record),
@@ -112,7 +114,9 @@ export const showProposal = read({
       opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
       closesAt: deadlineIf("OPEN", "Voting closes"),
       executesAt: deadlineIf("PASSED", "Executes"),
-      executedAt: out.time("Executed", ({ record }) => (record.status === "EXECUTED" ? record.executesAt : undefined)),
+      executedAt: out.time("Executed", ({ record }) =>
+        record.status === "EXECUTED" ? record.executesAt : undefined,
+      ),
       activation: out.text("Activation", (it) => it.activation?.expected ?? describeSettingDelay(it.record)),
       support: out.text("Reported support", (it) => it.activation?.support),
       warnings: out.warnings((it) => it.activation?.warnings),

@@ -73,7 +73,8 @@ async function loadInvoice(client: TaskClient, id: Id<"inv">) {
     hidden > 0 &&
       `Receivables for ${await client.money(hidden, invoice.currency)} are private to their holders. One payment reaches them all.`,
     ORIGINS[invoice.origin],
-    step !== undefined && `If the ${step.by} has not paid by ${formatDeadline(step.until)}: ${step.otherwise}`,
+    step !== undefined &&
+      `If the ${step.by} has not paid by ${formatDeadline(step.until)}: ${step.otherwise}`,
     isOwed(invoice) && describeLateInterest(invoice.lateInterest),
     recourseUntil !== undefined &&
       `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,

@@ -105,7 +105,10 @@ export const showRfq = read({
       next: out.step("Next", ({ id, rfq }) => {
         const step = nextRfqStep(rfq);
         if (step === undefined) return undefined;
-        return [suggest(NEXT_TASKS[step.action], idToText("rfq", id)), step.by === "buyer" ? rfq.buyer : undefined];
+        return [
+          suggest(NEXT_TASKS[step.action], idToText("rfq", id)),
+          step.by === "buyer" ? rfq.buyer : undefined,
+        ];
       }),
       bids: out.table(
         "Bids",

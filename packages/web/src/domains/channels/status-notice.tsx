@@ -48,7 +48,14 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
     return (
       <Notice tone="warning" title={CLOSURE_REASONS[closure.reason]}>
         The members can agree how to divide the pool. The arbiter can rule{" "}
-        {step.by === "arbiter" ? "now" : <>after <Time value={step.until} /></>}. Without an agreement or a ruling by <Time value={ruling.until} />: {ruling.otherwise}
+        {step.by === "arbiter" ? (
+          "now"
+        ) : (
+          <>
+            after <Time value={step.until} />
+          </>
+        )}
+        . Without an agreement or a ruling by <Time value={ruling.until} />: {ruling.otherwise}
       </Notice>
     );
   }

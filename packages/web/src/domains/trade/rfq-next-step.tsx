@@ -45,7 +45,8 @@ const HEADINGS: Readonly<Record<RfqStep["action"], string>> = {
 /** A heading, and what happened. */
 function endingTexts({ status }: Rfq): readonly [string, string] {
   if (status === "AWARDED") return ["A bid has won", "It became an accepted order."];
-  if (status === "CANCELLED") return ["The buyer cancelled this request", "The bidders' deposits were returned."];
+  if (status === "CANCELLED")
+    return ["The buyer cancelled this request", "The bidders' deposits were returned."];
   return ["This request ended without a winner", "The money for the order returned to the buyer."];
 }
 
