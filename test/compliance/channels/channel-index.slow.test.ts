@@ -4,7 +4,7 @@ import { timeToText } from "@touchmark/client/text";
 import { Amount, DAY, HOUR, idToText, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { type AppliedBlock, channelAnchors, channels } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { nextStep } from "../../../packages/cli/src/domains/channels/channel-output.ts";
+import { shownStep } from "../../../packages/cli/test/channels/shown-step.ts";
 import {
   CHANNELS_REPORTED_MAX,
   channelMetricsOf,
@@ -44,24 +44,6 @@ function openChannel() {
     channelMetricsOf(storedOf(chain), chain.now, chain === main ? undefined : supply.record.anchorTimeout);
   const vote = (name: string) => main.run(name, op("channel.close", { channel: supply.id, approves: true }));
   return { main, supply, historyOf, storedOf, inboxes, inbox, metrics, vote };
-}
-
-/** The last lines of `touchmark channel show`. */
-function shownStep(main: MemoryChain, { id, record }: TestChannel): string {
-  const summary = {
-    id,
-    record,
-    me: undefined,
-    arbiterName: "arbiter",
-    accounts: [],
-    unclaimed: [],
-    anchorExpiry: main.now,
-    pools: undefined,
-    main: { anchor: main.require(channelAnchors, id), pending: undefined, balances: [] },
-    channel: undefined,
-    channelError: undefined,
-  };
-  return nextStep({ summary, name: record.name, now: main.now, absent: [], outage: undefined }).join(" ");
 }
 
 test("statements on both chains show deposits, withdrawals, refunds and payouts, and add up", async () => {
