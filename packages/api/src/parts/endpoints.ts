@@ -9,7 +9,7 @@ import {
   optional,
   Quantity,
   text,
-  tuple,
+  trailing, tuple,
   type ValueOf,
 } from "@touchmark/core";
 import { choice, countSchema, partSchema, partSources, unitName, versionId } from "@touchmark/state";
@@ -53,6 +53,7 @@ export const listParts = get("/v1/participants/{id}/parts", {
 });
 
 export const PART_USAGE_ROWS_MAX = 200;
+export const PART_USAGE_RECALLS_MAX = 8;
 
 const nameText = optional(text(1, 256));
 /** `label` is the number and revision. A published design has none. */
@@ -105,6 +106,8 @@ const partUsage = tuple({
   usedIn: optional(list(billUse, 0, PART_USAGE_ROWS_MAX)),
   /** False if a limit left out some records. */
   isComplete: boolean,
+  /** One lot in stock for each recall that covers any, unless the recall is of the part itself. */
+  recalledLots: trailing(list(idSchema("lot"), 1, PART_USAGE_RECALLS_MAX)),
 });
 export type PartUsage = ValueOf<typeof partUsage>;
 

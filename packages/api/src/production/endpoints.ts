@@ -55,6 +55,8 @@ const company = optional(idSchema("acct"));
 
 /** The part of a lot's `left` that a receipt reported missing, and that nobody has found or written off. */
 const unaccounted = trailing(Quantity.schema);
+/** The lot is in quarantine, and the node lacks the blocks that show whether its goods are missing. */
+const isUnchecked = trailing(boolean);
 
 export const tracedLot = tuple({
   id: idSchema("lot"),
@@ -215,13 +217,14 @@ const stockLot = tuple({
   number: optional(batchNumber),
   batchKey,
   unaccounted,
+  isUnchecked,
 });
 export type StockLot = ValueOf<typeof stockLot>;
 
 export const listStock = get("/v1/stock", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the lots that a company has in stock, with their batch numbers. The lots of one batch are adjacent, and have the same `batchKey`. `unaccounted` is the part of `left` that a receipt reported missing, and is not stock. In members mode, only the company, its staff and its auditors can read the list.",
+    "Lists the lots that a company has in stock, with their batch numbers. The lots of one batch are adjacent, and have the same `batchKey`. `unaccounted` is the part of `left` that a receipt reported missing, and is not stock. `isUnchecked` means that the node lacks the blocks that show this. In members mode, only the company, its staff and its auditors can read the list.",
   query: {
     owner: idParameter("acct"),
     part: optionalId(
@@ -266,6 +269,7 @@ const stockBatch = tuple({
       unaccounted,
       /** The shipment whose receipt reported that quantity. */
       missingFrom: trailing(idSchema("ship")),
+      isUnchecked,
     }),
     0,
     BATCH_LOTS_MAX,

@@ -2,8 +2,8 @@
  * The goods that a receipt reported missing. The ledger leaves them in the sender's shipped lot, in quarantine,
  * together with any damaged or rejected goods. Every report takes the missing quantity from here.
  */
-import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
-import { type Lot, lots, shipments } from "@touchmark/state";
+import { equalBytes, type Id, idToText, type Nanos, Quantity } from "@touchmark/core";
+import { decodeStored, isEvent, type Lot, lots, type Shipment, type StateView, shipments, threadEventSchema, unitEvents, units } from "@touchmark/state";
 import { numberIn, queryEach, textIn } from "./database.ts";
 import { storedId } from "./ids.ts";
 import type { Reader } from "./trading-partners.ts";
@@ -60,17 +60,17 @@ async function leftAfterSplit({ sql, state }: Source, id: Id<"lot">, part: Id<"l
   return later.reduce<number>((sum, row) => sum + numberIn(row, "quantity"), left);
 }
 
+function quarantinedAmong(state: StateView, ids: readonly Id<"lot">[]): readonly string[] {
+  return ids.filter((id) => state.get(lots, id)?.status === "QUARANTINED").map((id) => idToText("lot", id));
+}
+
 /** By the id of each lot that has such goods. The caller must check that the viewer may read the lots. */
 export async function findUnaccounted(
   { sql, state }: Source,
   ids: readonly Id<"lot">[],
 ): Promise<ReadonlyMap<string, Unaccounted>> {
-  const quarantined = ids
-    .filter((id) => state.get(lots, id)?.status === "QUARANTINED")
-    .map((id) => idToText("lot", id));
-
   const found = new Map<string, Unaccounted>();
-  for (const row of await queryEach(sql, DESPATCHES, quarantined)) {
+  for (const row of await queryEach(sql, DESPATCHES, quarantinedAmong(state, ids))) {
     const lot = textIn(row, "source");
     const id = storedId("lot", lot);
     const shipment = storedId("ship", textIn(row, "target"));
@@ -83,6 +83,72 @@ export async function findUnaccounted(
     if (quantity > 0) found.set(lot, { unaccounted: Quantity.of(quantity), missingFrom });
   }
   return found;
+}
+
+/** A despatch or a quarantine decides whether goods are missing. Both are later than the lot's arrival. */
+const HISTORY_TESTS = [
+  "SELECT DISTINCT target AS lot FROM flows WHERE target IN (?)",
+  "SELECT DISTINCT source AS lot FROM flows WHERE source IN (?) AND kind = 'inTransit'",
+  "SELECT DISTINCT lot FROM quarantines WHERE lot IN (?)",
+];
+
+/** The lots in quarantine whose goods may be missing, because the node lacks the blocks that would show it. */
+export async function findUnchecked(
+  { sql, state }: Source,
+  { first }: { readonly first: number },
+  ids: readonly Id<"lot">[],
+): Promise<ReadonlySet<string>> {
+  if (first <= 1) return new Set();
+
+  const unchecked = new Set(quarantinedAmong(state, ids));
+  for (const select of HISTORY_TESTS) {
+    for (const row of await queryEach(sql, select, [...unchecked])) unchecked.delete(textIn(row, "lot"));
+  }
+  return unchecked;
+}
+
+const UNIT_DESPATCHES = `SELECT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'
+  ORDER BY height, position`;
+
+/** A unit stays missing if it has had more events than this since it was found. */
+const UNIT_EVENTS_MAX = 64;
+
+/** Whether the unit has been reported as found, handed over or installed since a time. */
+function isFoundSince(state: StateView, unit: Id<"unit">, eventCount: number, since: Nanos): boolean {
+  for (let seq = eventCount - 1; seq >= Math.max(eventCount - UNIT_EVENTS_MAX, 0); seq--) {
+    const stored = state.get(unitEvents, { unit, seq });
+    if (stored === undefined || stored.time < since) return false;
+
+    const event = decodeStored(threadEventSchema, stored.event, unitEvents.name);
+    if (isEvent(event, "unit.accepted", "unit.installed")) return true;
+    if (isEvent(event, "unit.flagged") && event.flag === "none") return true;
+  }
+  return false;
+}
+
+function isUnitMissing(state: StateView, id: Id<"unit">, { sender, items, endedAt }: Shipment): boolean {
+  const unit = state.get(units, id);
+  const item = items.find(({ goods }) => goods.kind === "unit" && equalBytes(goods.id, id));
+  if (!item?.receipt?.missing || endedAt === undefined || unit?.owner === undefined) return false;
+
+  const isInStock = (unit.status === "MADE" || unit.status === "LIVE") && !unit.isInTransit;
+  return isInStock && equalBytes(unit.owner, sender) && !isFoundSince(state, id, unit.seq, endedAt);
+}
+
+/** The units that the receipt of their last shipment reported missing. The ledger leaves no mark on them. */
+export async function findMissingUnits(
+  { sql, state }: Source,
+  ids: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const lastShipments = new Map<string, Shipment>();
+  for (const row of await queryEach(sql, UNIT_DESPATCHES, ids)) {
+    const shipment = state.get(shipments, storedId("ship", textIn(row, "target")));
+    // A proposal to raise a receipt moves no goods.
+    if (shipment && shipment.adjusts?.purpose !== "raise") lastShipments.set(textIn(row, "source"), shipment);
+  }
+
+  const missing = [...lastShipments].filter(([id, it]) => isUnitMissing(state, storedId("unit", id), it));
+  return new Set(missing.map(([id]) => id));
 }
 
 /** One lot's missing quantity, and its status, which is UNACCOUNTED if none of its goods are at hand. */

@@ -94,8 +94,10 @@ function changedRows(
       const cell = cells[at] ?? "";
       if (isOptional !== true) return cell;
 
+      // The task keeps the value of a cell that is left out.
+      if (cell === "" && before?.[at]) throw removalError(task, name, label);
+
       const isPrice = editor.kind === "money";
-      if (isPrice && cell === "" && before?.[at]) throw removalError(task, name, label);
       const isKept = cell === before?.[at] && !(isPrice && isRepriced);
       return isKept ? "" : cell;
     });

@@ -1,7 +1,11 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 
+import { DatabaseSync } from "node:sqlite";
+import { join } from "node:path";
+import { nodeHome } from "@touchmark/devnet";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { searchNames } from "@touchmark/api";
-import { idToText, must } from "@touchmark/core";
+import { Height, idToText, must } from "@touchmark/core";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
 import { bills, orders, purchaseOrders } from "@touchmark/state";
 import { type Entries, resolve, resolveVersion } from "@touchmark/tasks";
@@ -31,6 +35,8 @@ const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
 const { records, samples, ids, planter } = await prepareRecords(devnet);
 const answers = answersFor(records, samples);
+
+const INDEX_LOCK_TIMEOUT_MS = 30_000;
 
 /** The chain has no parked timer to choose, so its number comes from a link. */
 const LINKED: Readonly<Record<string, Entries>> = {
@@ -208,6 +214,8 @@ test("a purchase order's forms start from its lines, and change only what the us
   expect(await change.submit({ 40: "80" })).toMatchObject([
     { change: { lines: [{ quantity: 2 * quantity, dueAt, price }] } },
   ]);
+  const due = must(change.values.at(-1), "the due date");
+  expect(await change.submit({ [due]: "" })).toContain('"Due" cannot be removed');
 
   const despatch = await openForm(screen, purchase, "Despatch goods");
   expect(despatch.values).toEqual([expect.stringContaining("CORD"), "25", "m"]);
@@ -253,6 +261,72 @@ test("the release of a batch skips its form, unless the batch has several lots i
   const { items } = await (await devnet.actors.as("mia")).api.call(searchNames, { kind: "lot", q: "SP-2" });
   const split = await openForm(screen, must(items[0], "a lot").id, "Release");
   expect(split.form?.textContent).toContain("Only this lot");
+});
+
+test("the reversal of a write-off starts from the quantity that was written off", async () => {
+  await devnet.run("part create SHIM --as mia");
+  const { lot } = await devnet.json("production lot import SHIM 9 --number SH-1 --as mia");
+  await devnet.run("production lot write-off SH-1 4 --as mia");
+
+  const reversal = await openForm(await openAs("mia"), `${lot}`, "Reverse a write-off");
+  expect(reversal.values).toContain("4");
+});
+
+test("a part's page warns of a recalled batch in stock, even in quarantine", async () => {
+  await devnet.run("part create PROBE --as mia");
+  await devnet.run("production lot import PROBE 9 --number PR-1 --as mia");
+  await devnet.run("production lot quarantine PR-1 --as mia");
+  await devnet.run("service recall create --lot PR-1 --reason Drifts --as mia");
+  const { id } = await resolveVersion(await devnet.actors.as("mia"), "PROBE");
+
+  const screen = await openPage("mia", recordHref(idToText("vers", id)));
+  expect(screen.body.querySelector(".notice")?.textContent).toMatch(/Recalled.*Drifts/);
+});
+
+test("a unit that a receipt reported missing is unaccounted for until it is found", async () => {
+  const { job } = await devnet.json(
+    "production job start Gear --stock --quantity 1 --machine mia-printer --as mia",
+  );
+  await devnet.run(`production job finish ${job} --prefix GONE --as mia`);
+  await devnet.run("shipment despatch DN-GONE --to sue --unit GONE-1 --as mia");
+  await devnet.run("shipment receive DN-GONE --missing 1=all --as sue");
+
+  expect(await devnet.run("unit show GONE-1 --as mia")).toContain("(unaccounted for)");
+  expect(await devnet.json("part usage Gear --as mia")).toMatchObject({ stock: [{ unaccounted: "1pcs" }] });
+
+  await devnet.run("unit flag GONE-1 lost --as mia");
+  await devnet.run("unit unflag GONE-1 --as mia");
+  expect(await devnet.run("unit show GONE-1 --as mia")).not.toMatch(/unaccounted/i);
+
+  await devnet.run("shipment despatch DN-AGAIN --to sue --unit GONE-1 --as mia");
+  await devnet.run("shipment receive DN-AGAIN --missing 1=all --as sue");
+  const screen = await openPage("mia", `/records/${await devnet.labelOf("GONE-1")}`);
+  expect(screen.body.textContent).toContain("Unaccounted for");
+});
+
+test("a node without the despatch says that goods in quarantine may be missing", async () => {
+  await devnet.run("part create CLIP --as mia");
+  const { lot } = await devnet.json("production lot import CLIP 9 --number CL-1 --as mia");
+  await devnet.run("production lot import CLIP 9 --number CL-2 --as mia");
+  await devnet.run("shipment despatch DN-CLIP --to sue --lot CL-1=4 --as mia");
+  await devnet.run("shipment receive DN-CLIP --missing 1=all --as sue");
+  await devnet.run("production lot quarantine CL-2 --as mia");
+  expect(await devnet.run("production stock --batch CL-1 --as mia")).toMatch(/unaccounted for/i);
+
+  // Pruning removes these rows, and raises the first height.
+  using index = new DatabaseSync(join(nodeHome(devnet.actors.devnet, 0), "data", "index.sqlite"), { timeout: INDEX_LOCK_TIMEOUT_MS });
+  index
+    .prepare("DELETE FROM flows WHERE source = ?1 OR source IN (SELECT target FROM flows WHERE source = ?1)")
+    .run(`${lot}`);
+  const screen = await openAs("mia");
+  vi.spyOn(ChainReader.prototype, "first", "get").mockReturnValue(Height.of(2));
+
+  await screen.show(h(Pages, {}), `/records/${lot}`);
+  expect(screen.body.textContent).toMatch(/cannot tell.*Possibly missing/s);
+  expect(await devnet.run("production stock --batch CL-1 --as mia")).toContain("Possibly missing");
+  expect(await devnet.run("production lot show CL-1 --as mia")).toContain("cannot tell");
+  expect(await devnet.run("production lot release CL-1 --dry-run --as mia")).toContain("cannot tell");
+  expect(await devnet.run("production lot release CL-2 --dry-run --as mia")).not.toContain("cannot tell");
 });
 
 // The remaining tests are last, because they change the records.

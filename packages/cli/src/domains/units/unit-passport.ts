@@ -44,7 +44,7 @@ import {
 } from "@touchmark/tasks/internal/production";
 import { shownState, stateText } from "@touchmark/tasks/internal/reads";
 import { usageFields } from "@touchmark/tasks/internal/service";
-import { flagBadge, unitState } from "@touchmark/tasks/internal/units";
+import { flagBadge, readUnitState, unitState } from "@touchmark/tasks/internal/units";
 import { command, commands } from "../../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../../session/invocation.ts";
@@ -198,7 +198,8 @@ const showCommand = command("unit show <unit>", {
   const stock = await describeStock(cli.client, own);
   const fields = await unitFields(cli, id, privateRecord ?? record, stock);
   cli.out.note(...authenticityLines(authenticity));
-  cli.out.record(fields);
+  const state = full && (await readUnitState(cli.client, full, idToText("unit", id)));
+  cli.out.record(state ? { ...fields, status: stateText(state) } : fields);
 
   const process = privateRecord ? await unitProcessLines(cli.client, id) : [];
   if (process.length > 0) cli.out.note("Process", ...process.map((it) => `  ${it}`));

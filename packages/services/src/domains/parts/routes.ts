@@ -24,6 +24,6 @@ export const PART_ROUTES: readonly Route[] = [
     const own = mapped && viewer.canSeeEntry(partMappings, key, mapped) ? mapped : part;
     const revisions = await findRevisions(sql, service.chain.view, own);
     const parts = revisions.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
-    return await new UsageReport({ ...presentOf(service), sql, viewer, company, parts }).read();
+    return await new UsageReport({ ...presentOf(service), sql, viewer, company, part, parts }).read();
   }),
 ];

@@ -1,5 +1,5 @@
 /** One company's stock, open orders and bills for a part. Every query reads only that company's rows. */
-import { PART_USAGE_ROWS_MAX, type PartUsage } from "@touchmark/api";
+import { PART_USAGE_RECALLS_MAX, PART_USAGE_ROWS_MAX, type PartUsage, type Warning } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must, Quantity } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
@@ -21,7 +21,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Present } from "../../indexer/records.ts";
-import { findUnaccounted } from "../../indexer/unaccounted.ts";
+import { findMissingUnits, findUnaccounted } from "../../indexer/unaccounted.ts";
 import { findWarnings } from "../recalls/warnings.ts";
 import { awaitsDelivery } from "./rows.ts";
 
@@ -36,13 +36,21 @@ interface Request extends Present {
   readonly sql: Sql;
   readonly viewer: Viewer;
   readonly company: Id<"acct">;
+  readonly part: Id<"vers">;
+  /** The part's revisions, and the suppliers' parts that are mapped to them. */
   readonly parts: readonly Id<"vers">[];
+}
+
+function preventsUse({ kind }: Warning): boolean {
+  return kind !== "failureResolved" && kind !== "certificateRevoked";
 }
 
 export class UsageReport {
   private readonly request: Request;
   private readonly parts: ReadonlySet<string>;
   private isComplete = true;
+  /** By recall, one lot in stock that it covers. */
+  private readonly recalled = new Map<string, Id<"lot">>();
 
   constructor(request: Request) {
     this.request = request;
@@ -62,7 +70,15 @@ export class UsageReport {
       orders: await section(purchaseOrders, () => this.openOrders()),
       usedIn: await section(bills, () => this.uses()),
       isComplete: this.isComplete,
+      recalledLots: this.recalledLots(),
     };
+  }
+
+  private recalledLots(): readonly Id<"lot">[] | undefined {
+    const { state, part } = this.request;
+    const ofPart = new Set(findWarnings(state, [idToText("vers", part)]).map((it) => it.source));
+    const found = [...this.recalled].flatMap(([recall, lot]) => (ofPart.has(recall) ? [] : [lot]));
+    return found.length > 0 ? found.slice(0, PART_USAGE_RECALLS_MAX) : undefined;
   }
 
   /** `select` has the company as its parameter, and ends with the column of the part. */
@@ -84,23 +100,17 @@ export class UsageReport {
     return { part, label: record.part && partLabel(record.part), unit: unitOfVersion(record) };
   }
 
-  private hasWarning(id: string): boolean {
-    return findWarnings(this.request.state, [id]).some(
-      (it) => it.kind !== "failureResolved" && it.kind !== "certificateRevoked",
-    );
-  }
-
-  private lotCondition(id: string, { status, bestBefore }: Lot): Condition {
+  private lotCondition({ status, bestBefore }: Lot, warnings: readonly Warning[]): Condition {
     if (status === "QUARANTINED") return "quarantined";
     if (status === "IN_TRANSIT") return "inTransit";
     const isExpired = bestBefore !== undefined && bestBefore <= this.request.now;
-    if (status === "BLOCKED" || isExpired || this.hasWarning(id)) return "unusable";
+    if (status === "BLOCKED" || isExpired || warnings.some(preventsUse)) return "unusable";
     return "available";
   }
 
   private unitCondition(id: string, unit: Unit): Condition {
     if (unit.isInTransit) return "inTransit";
-    if (unit.flag !== "none" || this.hasWarning(id)) return "unusable";
+    if (unit.flag !== "none" || findWarnings(this.request.state, [id]).some(preventsUse)) return "unusable";
     const isAway = !unit.custodian || !equalBytes(unit.custodian, this.request.company);
     return isAway || unit.offer || unit.lien || isOrderOpen(this.request.state, unit.order)
       ? "reserved"
@@ -119,7 +129,12 @@ export class UsageReport {
       ownLots.map((it) => storedId("lot", it.id)),
     );
     const inLots = ownLots.flatMap(({ id, lot, part }): readonly Holding[] => {
-      const condition = this.lotCondition(id, lot);
+      const warnings = findWarnings(state, [id]);
+      for (const { kind, source } of warnings) {
+        if (kind === "recalled") this.recalled.set(source, storedId("lot", id));
+      }
+
+      const condition = this.lotCondition(lot, warnings);
       const reserved = condition === "available" ? lot.reserved : 0;
       const unaccounted = missing.get(id)?.unaccounted ?? 0;
       return [
@@ -129,14 +144,14 @@ export class UsageReport {
       ];
     });
 
-    const asUnits = await this.collect<Holding>(
-      "SELECT id FROM units WHERE stock_owner = ? AND version",
-      (id) => {
-        const unit = state.get(units, storedId("unit", id));
-        return unit?.owner && equalBytes(unit.owner, company)
-          ? [[unit.version, this.unitCondition(id, unit), 1]]
-          : [];
-      },
+    const ownUnits = await this.collect("SELECT id FROM units WHERE stock_owner = ? AND version", (id) => {
+      const unit = state.get(units, storedId("unit", id));
+      const isOwn = unit?.owner !== undefined && equalBytes(unit.owner, company);
+      return isOwn ? [{ id, part: unit.version, condition: this.unitCondition(id, unit) }] : [];
+    });
+    const missingUnits = await findMissingUnits(this.request, ownUnits.map((it) => it.id));
+    const asUnits = ownUnits.map(
+      ({ id, part, condition }): Holding => [part, missingUnits.has(id) ? "unaccounted" : condition, 1],
     );
 
     const byPart = Map.groupBy([...inLots, ...asUnits], ([part]) => idToText("vers", part));

@@ -17,7 +17,7 @@ import { type Route, route } from "../../api/router.ts";
 import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readMergedHistory } from "../../indexer/history.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
-import { findUnaccounted } from "../../indexer/unaccounted.ts";
+import { findUnaccounted, findUnchecked } from "../../indexer/unaccounted.ts";
 import { findHistorySources } from "./batch-history.ts";
 import { findBatches } from "./batch-lots.ts";
 import { findBatchTotals } from "./batch-totals.ts";
@@ -38,16 +38,17 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const page = await findStock(sql, owner, { ...query, range, versions });
 
     const state = service.chain.view;
-    const missing = await findUnaccounted(
-      { sql, state },
-      page.items.map((it) => it.id),
-    );
+    const ids = page.items.map((it) => it.id);
+    const missing = await findUnaccounted({ sql, state }, ids);
+    const unchecked = await findUnchecked({ sql, state }, service.chain, ids);
     const items = page.items.flatMap(({ id, batchKey }) => {
       const record = state.get(lots, id);
       // The lot may have been sold since it was indexed.
       if (record === undefined || !viewer.canSeeEntry(lots, id, record)) return [];
       const number = record.batch && state.get(batches, record.batch)?.number;
-      return [{ id, record, number, batchKey, unaccounted: missing.get(idToText("lot", id))?.unaccounted }];
+      const unaccounted = missing.get(idToText("lot", id))?.unaccounted;
+      const isUnchecked = unchecked.has(idToText("lot", id)) || undefined;
+      return [{ id, record, number, batchKey, unaccounted, isUnchecked }];
     });
     return { items, next: page.next };
   }),
@@ -58,7 +59,15 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       return isRejection(id) ? [] : [id];
     });
     const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
-    return { items: await findBatches(reader, query.owner, ids) };
+    const found = await findBatches(reader, query.owner, ids);
+
+    const held = found.flatMap(({ stock }) => stock.map((it) => it.id));
+    const unchecked = await findUnchecked(reader, service.chain, held);
+    const items = found.map((batch) => ({
+      ...batch,
+      stock: batch.stock.map((lot) => (unchecked.has(idToText("lot", lot.id)) ? { ...lot, isUnchecked: true } : lot)),
+    }));
+    return { items };
   }),
   route(getBatchTotals, async (service, { query: { owner, lot, recall }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));

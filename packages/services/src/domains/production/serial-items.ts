@@ -21,7 +21,7 @@ import {
 import { numberIn, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
-import { findLotCondition } from "../../indexer/unaccounted.ts";
+import { findLotCondition, findMissingUnits } from "../../indexer/unaccounted.ts";
 
 type Place = Pick<SerialItem, "status"> & Partial<SerialItem>;
 
@@ -112,6 +112,7 @@ export class SerialItems {
       if (status === "MADE" && customer && custodian && !this.isCompany(custodian)) {
         return { status: equalBytes(custodian, customer) ? "DELIVERED" : "IN_TRANSIT", customer };
       }
+      if ((await findMissingUnits(this.reader, [record])).has(record)) return { status: "UNACCOUNTED" };
       return (await this.transit(record)) ?? { status: offer ? "OFFERED" : "IN_STOCK" };
     }
     const exit = await this.lastExit(record);

@@ -103,8 +103,10 @@ export const lotState = stateRule(lots, {
   badges: LOT_STATUSES,
   status: shownLotStatus,
   read: readLotState,
-  exception: (lot, now) =>
-    lot.status === "OPEN" && isExpired(lot, now) ? ["Expired", "warning"] : undefined,
+  exception(lot: HeldLot, now) {
+    if (lot.isUnchecked) return ["Possibly missing", "warning"];
+    return lot.status === "OPEN" && isExpired(lot, now) ? ["Expired", "warning"] : undefined;
+  },
 });
 
 export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;

@@ -16,7 +16,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
 import { BATCH_STATUSES, lotCaution, lotState, quantityAtHand, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
-import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
+import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch, UNCHECKED_WARNING } from "./whole-batch.ts";
 
 /** Each takes a request. The batch's trace has all deliveries. */
 const DELIVERIES_MAX = 8;
@@ -92,6 +92,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
 
   const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
   const hasMissingGoods = whole?.stock.some((it) => it.record.unaccounted !== undefined);
+  const isUnchecked = whole ? whole.stock.some((it) => it.record.isUnchecked) : stock?.status === "QUARANTINED";
   return {
     id,
     stock,
@@ -104,8 +105,9 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     totals: reported?.totals,
     /** Absent unless the node has listed all of the batch's lots. */
     inStock: whole?.isComplete ? totalsOf(whole.stock.map((it) => it.record)) : undefined,
-    /** Absent if this lot has all of the batch's stock, and none is missing. */
-    whole: hasOtherLots || hasMissingGoods ? whole : undefined,
+    /** Absent if this lot has all of the batch's stock, and none can be missing. */
+    whole: hasOtherLots || hasMissingGoods || isUnchecked ? whole : undefined,
+    isUnchecked,
     caution: lotCaution(lot, warnings, client.now()),
   };
 }
@@ -176,6 +178,7 @@ export const showLot = read({
           whole && inStock ? inStock.status : stock && shownLotStatus(stock),
         )
         .note((it) => it.caution),
+      notes: out.notes("", (it) => [it.isUnchecked && UNCHECKED_WARNING]).at("top"),
       part: out.reference("Part", "vers", (it) => it.batch?.version),
       material: out.text("Material", (it) => (it.batch ? undefined : it.lot.class)),
       gtin: out.text("GTIN", (it) => it.label?.gtin),

@@ -81,7 +81,7 @@ import {
   requireNothingMissing,
   separateGoodsAtHand,
 } from "./unaccounted.ts";
-import { type HeldLot, readWholeBatch, reportedBatchesOf, singleLotField } from "./whole-batch.ts";
+import { type HeldLot, readWholeBatch, reportedBatchesOf, singleLotField, UNCHECKED_WARNING } from "./whole-batch.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -505,15 +505,16 @@ export const quarantineLot = task({
 });
 
 /** Releasing the good lots of a batch must not also release its failed or recalled lots. */
-async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lot>[]) {
+async function confirmRelease(client: TaskClient, held: readonly Found<"lot", HeldLot>[]) {
   const isMarked = await Promise.all(held.map((it) => isLotMarked(client, it.id)));
   const released = isMarked.includes(false) ? held.filter((_, at) => !isMarked[at]) : held;
   const ids = released.map((it) => it.id);
 
-  const notes = await checkedWarningLines(
+  const warnings = await checkedWarningLines(
     client,
     ids.map((it) => idToText("lot", it)),
   );
+  const notes = released.some((it) => it.record.isUnchecked) ? [...warnings, UNCHECKED_WARNING] : warnings;
   if (notes.length === 0 && held.length === 1) return ids;
 
   const lines: SummaryLine[] = [];
@@ -551,9 +552,6 @@ export const releaseLot = task({
     const receipt = await run.submitOnly(async () => {
       const held = await heldLots(client, input, isReleasable);
       for (const lot of held) requireNothingMissing(lot);
-      if (held.some((it) => it.record.isUnchecked)) {
-        client.warn("The node could not check for missing goods. Make sure that all of these are at hand.");
-      }
 
       const ids = await confirmRelease(client, held);
       return withinOneStep(ids).map((lot) => op("lot.release", { lot }));

@@ -84,6 +84,7 @@ export const showStock = read({
         lots: stock.map((it) => it.id),
         ...totalsOf(stock.map((it) => ({ ...it.record, unaccounted: it.unaccounted }))),
         warnings: warningsOf(warnings, idsOf(stock)),
+        isUnchecked: stock.some((it) => it.isUnchecked),
       };
     });
 
@@ -124,7 +125,7 @@ export const showStock = read({
             (it) => shortId("lot", it.id),
           ),
           lots: row.ids("Lots", "lot", (it) => it.lots).only("json"),
-          warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
+          warnings: row.texts("Warnings", ({ warnings, isUnchecked }) => [...warnings.map(describeWarning), ...(isUnchecked ? ["Possibly missing"] : [])]).optional(),
         };
       },
       "No stock matches.",

@@ -1,7 +1,7 @@
 /** Reversing a write-off, and counting stock. */
 import { InputError, op } from "@touchmark/client";
 import { batchSubjectIn } from "@touchmark/client/light";
-import { formatQuantity, measurementIn, quantityIn } from "@touchmark/client/text";
+import { formatMeasurement, formatQuantity, measurementIn, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
@@ -44,6 +44,7 @@ import {
   coveredLots,
   findOwnLots,
   goodsLabel,
+  type LotOrBatch,
   lotLabel,
   lotOrBatchField,
   namedLot,
@@ -84,6 +85,16 @@ function hasWriteOffs(lot: Lot): boolean {
   return lot.lost > 0;
 }
 
+/** The write-offs that can still be reversed, in the lots that the name covers. */
+async function findWriteOffs(client: TaskClient, lot: LotOrBatch, applies: (lot: Lot) => boolean) {
+  const available: LotQuantity[] = [];
+  for (const { id, record } of await coveredLots(client, lot, applies)) {
+    const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
+    if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
+  }
+  return available;
+}
+
 export const restoreLot = task({
   name: "production.lot.restore",
   operations: ["lot.restore"],
@@ -102,17 +113,22 @@ export const restoreLot = task({
     ).optional(),
   },
   corrects: ["lot.lost"],
+  initial: {
+    from: "lot",
+    // The named pieces determine the quantity.
+    omitted: (entriesOf) => (entriesOf("serials").length > 0 ? ["quantity"] : []),
+    async read(client, lot) {
+      const { unit } = await client.require(lots, namedLot(lot));
+      return { quantity: formatMeasurement(totalOf(await findWriteOffs(client, lot, hasWriteOffs)), unit) };
+    },
+  },
   async execute(client, { lot, reason, serials, quantity: stated }, run) {
     const receipt = await run.submitOnly(async () => {
       const record = await client.require(lots, namedLot(lot));
-      const available: LotQuantity[] = [];
       // Each delivery of an outside batch has its own positions.
       const applies = (it: Lot) =>
         hasWriteOffs(it) && (!serials || it.batch?.join() === record.batch?.join());
-      for (const { id } of await coveredLots(client, lot, applies)) {
-        const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
-        if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
-      }
+      const available = await findWriteOffs(client, lot, applies);
 
       const max = totalOf(available);
       const positions = serials && (await lostPositions(client, record, serials));

@@ -28,11 +28,10 @@ export const singleLotField = field
   .under("Details");
 
 /** A proven lot, with the node's report of the goods in it that a receipt found missing. */
-export type HeldLot = Lot &
-  Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom"> & {
-    /** The node could not say whether any goods are missing. */
-    readonly isUnchecked?: boolean;
-  };
+export type HeldLot = Lot & Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom" | "isUnchecked">;
+
+export const UNCHECKED_WARNING =
+  "This node cannot tell whether the goods in quarantine are at hand, or went missing in a shipment. Check that they are there before you release them.";
 
 type OwnLot = Found<"lot", HeldLot>;
 
@@ -75,8 +74,11 @@ function originText({ class: material, unit, producedAt }: PublicLot): string {
 
 /** Adds what the node reports as missing, which cannot exceed the proven quantity. */
 function withReport({ id, record }: OwnLot, batch: StockBatch | undefined): OwnLot {
-  const { unaccounted, missingFrom } = batch?.stock.find((it) => equalBytes(it.id, id)) ?? {};
-  if (unaccounted === undefined || record.status !== "QUARANTINED") return { id, record };
+  if (record.status !== "QUARANTINED") return { id, record };
+
+  const { unaccounted, missingFrom, isUnchecked } = batch?.stock.find((it) => equalBytes(it.id, id)) ?? {};
+  if (isUnchecked) return { id, record: { ...record, isUnchecked } };
+  if (unaccounted === undefined) return { id, record };
   return {
     id,
     record: { ...record, unaccounted: Quantity.of(Math.min(unaccounted, record.left)), missingFrom },

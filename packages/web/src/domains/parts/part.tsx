@@ -10,6 +10,7 @@ import { valueOfLoad } from "../../network/use-load.ts";
 import { outputView, recordView } from "../../reads/read-view.tsx";
 import { Confidential } from "../../records/confidential.tsx";
 import { LockedPartnerNames } from "../../records/partner-names.tsx";
+import { WarningNotices } from "../../records/warnings.tsx";
 import { Certify } from "../certification/certificate.tsx";
 import { BillApproval } from "./bill-approval.tsx";
 
@@ -39,6 +40,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
     partTasks.describeBill(client, id).catch(ignoreDenial),
   ]);
   const { part, nameFile } = page;
+  const recalledLots = page.usage?.recalledLots?.map((it) => idToText("lot", it));
 
   // A hidden name needs the participant's key, which only an action can unlock. Every record's page has warnings.
   const data = { ...page, names: undefined, warnings: [] };
@@ -56,6 +58,16 @@ export const describe: Describe<"vers"> = async (client, id) => {
     ...view,
     actions: <Certify kind="design" subject={idToText("vers", id)} />,
     hasOwnNumber: true,
+    top: (
+      <>
+        {recalledLots && (
+          <WarningNotices of={recalledLots}>
+            <p>This applies to batches of the part in your stock. {lotsLink}</p>
+          </WarningNotices>
+        )}
+        {view.top}
+      </>
+    ),
     facts: [
       ["Part number", <bdi>{part.number}</bdi>],
       [

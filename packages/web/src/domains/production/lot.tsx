@@ -2,6 +2,7 @@ import { listBatchHistory } from "@touchmark/api";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
+import { UNCHECKED_WARNING } from "@touchmark/tasks/internal/production";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useRead } from "../../account/reads.tsx";
@@ -13,6 +14,7 @@ import { isMe } from "../../records/own-records.tsx";
 import { LockedPartnerNames } from "../../records/partner-names.tsx";
 import { PassportButton } from "../../records/passport-link.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";
+import { Notice } from "../../ui/notice.tsx";
 import { Time } from "../../ui/time.tsx";
 import { History, type MergedHistory } from "../../views/history.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
@@ -96,6 +98,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {batch && <PassportButton of={idToText("lot", firstLot)} />}
       </>
     ),
+    top: page.isUnchecked && <Notice tone="warning">{UNCHECKED_WARNING}</Notice>,
     primaryTasks: [tasks.decideLot],
     frequentTasks: [tasks.releaseLot, tasks.quarantineLot],
     hiddenTasks: isMine ? [createRecall] : [],

@@ -60,7 +60,7 @@ function byBatch(leadOf: typeof leadingLot): NonNullable<List<"lot", Lot>["group
       if (batch === undefined) kept.push(row);
       else if (leadOf(batch, statuses)?.join() === row.id.join()) {
         const hasOthers = batch.stock.some((it) => !equalBytes(it.id, row.id));
-        const hasMissingGoods = batch.stock.some((it) => it.unaccounted !== undefined);
+        const hasMissingGoods = batch.stock.some((it) => it.unaccounted !== undefined || it.isUnchecked);
         const whole =
           (hasOthers || hasMissingGoods) &&
           (await proveBatch(client, owner, row.record, { ...batch, entries: [] }));

@@ -2,7 +2,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { designVersions, unitCertificates, units } from "@touchmark/state";
 import { namedUnits } from "@touchmark/tasks/internal";
-import { flagBadge } from "@touchmark/tasks/internal/units";
+import { flagBadge, readUnitState } from "@touchmark/tasks/internal/units";
 import type { Describe } from "../../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../../records/links.tsx";
 import { isMe } from "../../records/own-records.tsx";
@@ -25,11 +25,12 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
   const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
   const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
 
-  const flag = flagBadge(unit);
+  const state = record && (await readUnitState(client, record, idToText("unit", id)));
+  const exception = state?.isException ? state.badge : flagBadge(unit);
   const held = isHeld && record && me && (await readHeldUnit(client, { unit: { id, record }, me }));
 
   return {
-    status: flag && <StateBadge state={{ badge: flag }} />,
+    status: exception && <StateBadge state={{ badge: exception }} />,
     description: <DesignTitle version={unit.version} />,
     hasTrace: me !== undefined,
     actions: (
