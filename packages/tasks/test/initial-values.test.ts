@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<string, string>> = {
   "It takes a decision, a reason or evidence, which the record does not have yet":
     "create.file create.appeal create.design create.order create.seal create.core create.contract " +
     "rule.file rule.design rule.order rule.seal rule.warranty rule.core rule.contract " +
-    "vote cancel-recall suspend reject reverse block decide resolve concede flag retire scrap rework " +
+    "vote cancel-recall suspend reject reverse block decide resolve contract.restore concede flag retire scrap rework " +
     "note reply answer choose order.approve report-damage report-breach",
   "It adds or removes one participant, role or link, and keeps the others":
     "affiliate separate grant-role revoke-role grant revoke assign assign-lot assign-market approve-remix " +

@@ -9,7 +9,8 @@ import {
   optional,
   Quantity,
   text,
-  trailing, tuple,
+  trailing,
+  tuple,
   type ValueOf,
 } from "@touchmark/core";
 import { choice, countSchema, partSchema, partSources, unitName, versionId } from "@touchmark/state";

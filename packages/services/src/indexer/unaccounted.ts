@@ -3,7 +3,18 @@
  * together with any damaged or rejected goods. Every report takes the missing quantity from here.
  */
 import { equalBytes, type Id, idToText, type Nanos, Quantity } from "@touchmark/core";
-import { decodeStored, isEvent, type Lot, lots, type Shipment, type StateView, shipments, threadEventSchema, unitEvents, units } from "@touchmark/state";
+import {
+  decodeStored,
+  isEvent,
+  type Lot,
+  lots,
+  type Shipment,
+  type StateView,
+  shipments,
+  threadEventSchema,
+  unitEvents,
+  units,
+} from "@touchmark/state";
 import { numberIn, queryEach, textIn } from "./database.ts";
 import { storedId } from "./ids.ts";
 import type { Reader } from "./trading-partners.ts";

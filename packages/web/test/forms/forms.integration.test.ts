@@ -1,12 +1,12 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 
-import { DatabaseSync } from "node:sqlite";
 import { join } from "node:path";
-import { nodeHome } from "@touchmark/devnet";
-import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { DatabaseSync } from "node:sqlite";
 import { searchNames } from "@touchmark/api";
 import { Height, idToText, must } from "@touchmark/core";
+import { nodeHome } from "@touchmark/devnet";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { bills, orders, purchaseOrders } from "@touchmark/state";
 import { type Entries, resolve, resolveVersion } from "@touchmark/tasks";
 import { DryRunStop } from "@touchmark/tasks/internal";
@@ -314,7 +314,9 @@ test("a node without the despatch says that goods in quarantine may be missing",
   expect(await devnet.run("production stock --batch CL-1 --as mia")).toMatch(/unaccounted for/i);
 
   // Pruning removes these rows, and raises the first height.
-  using index = new DatabaseSync(join(nodeHome(devnet.actors.devnet, 0), "data", "index.sqlite"), { timeout: INDEX_LOCK_TIMEOUT_MS });
+  using index = new DatabaseSync(join(nodeHome(devnet.actors.devnet, 0), "data", "index.sqlite"), {
+    timeout: INDEX_LOCK_TIMEOUT_MS,
+  });
   index
     .prepare("DELETE FROM flows WHERE source = ?1 OR source IN (SELECT target FROM flows WHERE source = ?1)")
     .run(`${lot}`);

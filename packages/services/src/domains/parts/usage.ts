@@ -149,7 +149,10 @@ export class UsageReport {
       const isOwn = unit?.owner !== undefined && equalBytes(unit.owner, company);
       return isOwn ? [{ id, part: unit.version, condition: this.unitCondition(id, unit) }] : [];
     });
-    const missingUnits = await findMissingUnits(this.request, ownUnits.map((it) => it.id));
+    const missingUnits = await findMissingUnits(
+      this.request,
+      ownUnits.map((it) => it.id),
+    );
     const asUnits = ownUnits.map(
       ({ id, part, condition }): Holding => [part, missingUnits.has(id) ? "unaccounted" : condition, 1],
     );

@@ -65,7 +65,9 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const unchecked = await findUnchecked(reader, service.chain, held);
     const items = found.map((batch) => ({
       ...batch,
-      stock: batch.stock.map((lot) => (unchecked.has(idToText("lot", lot.id)) ? { ...lot, isUnchecked: true } : lot)),
+      stock: batch.stock.map((lot) =>
+        unchecked.has(idToText("lot", lot.id)) ? { ...lot, isUnchecked: true } : lot,
+      ),
     }));
     return { items };
   }),

@@ -17,4 +17,10 @@ export { countedNumberOf, foundNumberOf } from "./stock-count.ts";
 export * from "./tracing/supply-chain.ts";
 export * from "./tracing/supply-chain-groups.ts";
 export { TRACE_EDGES_DEFAULT, type Trace } from "./tracing/trace.ts";
-export { type HeldLot, proveBatch, readBatches, reportedBatchesOf, UNCHECKED_WARNING } from "./whole-batch.ts";
+export {
+  type HeldLot,
+  proveBatch,
+  readBatches,
+  reportedBatchesOf,
+  UNCHECKED_WARNING,
+} from "./whole-batch.ts";

@@ -16,7 +16,13 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
 import { BATCH_STATUSES, lotCaution, lotState, quantityAtHand, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
-import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch, UNCHECKED_WARNING } from "./whole-batch.ts";
+import {
+  readBatches,
+  readWholeBatch,
+  reportedBatchesOf,
+  UNCHECKED_WARNING,
+  type WholeBatch,
+} from "./whole-batch.ts";
 
 /** Each takes a request. The batch's trace has all deliveries. */
 const DELIVERIES_MAX = 8;
@@ -92,7 +98,9 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
 
   const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
   const hasMissingGoods = whole?.stock.some((it) => it.record.unaccounted !== undefined);
-  const isUnchecked = whole ? whole.stock.some((it) => it.record.isUnchecked) : stock?.status === "QUARANTINED";
+  const isUnchecked = whole
+    ? whole.stock.some((it) => it.record.isUnchecked)
+    : stock?.status === "QUARANTINED";
   return {
     id,
     stock,

@@ -81,7 +81,13 @@ import {
   requireNothingMissing,
   separateGoodsAtHand,
 } from "./unaccounted.ts";
-import { type HeldLot, readWholeBatch, reportedBatchesOf, singleLotField, UNCHECKED_WARNING } from "./whole-batch.ts";
+import {
+  type HeldLot,
+  readWholeBatch,
+  reportedBatchesOf,
+  singleLotField,
+  UNCHECKED_WARNING,
+} from "./whole-batch.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.

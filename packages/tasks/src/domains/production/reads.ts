@@ -125,7 +125,12 @@ export const showStock = read({
             (it) => shortId("lot", it.id),
           ),
           lots: row.ids("Lots", "lot", (it) => it.lots).only("json"),
-          warnings: row.texts("Warnings", ({ warnings, isUnchecked }) => [...warnings.map(describeWarning), ...(isUnchecked ? ["Possibly missing"] : [])]).optional(),
+          warnings: row
+            .texts("Warnings", ({ warnings, isUnchecked }) => [
+              ...warnings.map(describeWarning),
+              ...(isUnchecked ? ["Possibly missing"] : []),
+            ])
+            .optional(),
         };
       },
       "No stock matches.",

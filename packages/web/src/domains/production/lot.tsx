@@ -1,8 +1,8 @@
 import { listBatchHistory } from "@touchmark/api";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { UNCHECKED_WARNING } from "@touchmark/tasks/internal/production";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
-import { UNCHECKED_WARNING } from "@touchmark/tasks/internal/production";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useRead } from "../../account/reads.tsx";
