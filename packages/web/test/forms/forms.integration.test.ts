@@ -1,12 +1,8 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 
-import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { searchNames } from "@touchmark/api";
-import { Height, idToText, must } from "@touchmark/core";
-import { nodeHome } from "@touchmark/devnet";
+import { idToText, must } from "@touchmark/core";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
-import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { bills, orders, purchaseOrders } from "@touchmark/state";
 import { type Entries, resolve, resolveVersion } from "@touchmark/tasks";
 import { DryRunStop } from "@touchmark/tasks/internal";
@@ -16,6 +12,7 @@ import { h } from "preact";
 import { afterAll, expect, test, vi } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts";
+import { pruneDespatches } from "../../../../test/support/pruned-history.ts";
 import * as account from "../../src/account/account.ts";
 import { ProposalPrompt } from "../../src/domains/governance/proposal-prompt.tsx";
 import { recordHref } from "../../src/records/ids.ts";
@@ -35,8 +32,6 @@ const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
 const { records, samples, ids, planter } = await prepareRecords(devnet);
 const answers = answersFor(records, samples);
-
-const INDEX_LOCK_TIMEOUT_MS = 30_000;
 
 /** The chain has no parked timer to choose, so its number comes from a link. */
 const LINKED: Readonly<Record<string, Entries>> = {
@@ -313,16 +308,8 @@ test("a node without the despatch says that goods in quarantine may be missing",
   await devnet.run("production lot quarantine CL-2 --as mia");
   expect(await devnet.run("production stock --batch CL-1 --as mia")).toMatch(/unaccounted for/i);
 
-  // Pruning removes these rows, and raises the first height.
-  using index = new DatabaseSync(join(nodeHome(devnet.actors.devnet, 0), "data", "index.sqlite"), {
-    timeout: INDEX_LOCK_TIMEOUT_MS,
-  });
-  index
-    .prepare("DELETE FROM flows WHERE source = ?1 OR source IN (SELECT target FROM flows WHERE source = ?1)")
-    .run(`${lot}`);
+  pruneDespatches(devnet, `${lot}`);
   const screen = await openAs("mia");
-  vi.spyOn(ChainReader.prototype, "first", "get").mockReturnValue(Height.of(2));
-
   await screen.show(h(Pages, {}), `/records/${lot}`);
   expect(screen.body.textContent).toMatch(/cannot tell.*Possibly missing/s);
   expect(await devnet.run("production stock --batch CL-1 --as mia")).toContain("Possibly missing");
