@@ -10,8 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { setTimeout as sleep } from "node:timers/promises";
 import { genesisDomains, genesisParameter } from "@touchmark/client";
+import { Height } from "@touchmark/core";
 import {
   Actors,
   createDevnet,
@@ -24,7 +26,8 @@ import {
   serviceUrl,
   setUp,
 } from "@touchmark/devnet";
-import { expect, inject, vi } from "vitest";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { expect, inject, onTestFinished, vi } from "vitest";
 import {
   type RunOptions,
   type RunResult,
@@ -48,6 +51,7 @@ type Access = "public" | "members";
 
 const POLL_INTERVAL_MS = 100;
 const NEW_BLOCK_TIMEOUT_MS = 120_000;
+const INDEX_LOCK_TIMEOUT_MS = 30_000;
 const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
 /** The file in a devnet's home with the output of the command that prepared its chain. */
@@ -128,6 +132,17 @@ export class TestDevnet {
     const { devnet } = this.actors;
     const homes = devnet.keys.map((_, index) => nodeHome(devnet, index));
     this.chain = await InProcessChain.start(homes, env, (cleanup) => this.cleanups.push(cleanup));
+  }
+
+  /** Makes the in-process node answer as if it had pruned the blocks in which a lot was split and despatched. */
+  pruneDespatches(lot: string): void {
+    const path = join(nodeHome(this.actors.devnet, 0), "data", "index.sqlite");
+    using index = new DatabaseSync(path, { timeout: INDEX_LOCK_TIMEOUT_MS });
+    const outflows = "source = :lot OR source IN (SELECT target FROM flows WHERE source = :lot)";
+    index.prepare(`DELETE FROM flows WHERE ${outflows}`).run({ lot });
+
+    const first = vi.spyOn(ChainReader.prototype, "first", "get").mockReturnValue(Height.of(2));
+    onTestFinished(() => first.mockRestore());
   }
 
   /** Like `startInProcess`, with the service that gives the web app the participants' keys. */

@@ -12,7 +12,6 @@ import { h } from "preact";
 import { afterAll, expect, test, vi } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { END_TO_END_DOMAINS } from "../../../../test/support/domains/domains.ts";
-import { pruneDespatches } from "../../../../test/support/pruned-history.ts";
 import * as account from "../../src/account/account.ts";
 import { ProposalPrompt } from "../../src/domains/governance/proposal-prompt.tsx";
 import { recordHref } from "../../src/records/ids.ts";
@@ -186,7 +185,7 @@ async function openForm(screen: Screen, id: string, title: string) {
       const outcome = await screen.outcomes.pop();
       return outcome instanceof DryRunStop
         ? outcome.ops
-        : (outcome ?? form?.querySelector("[role=alert]")?.textContent);
+        : (outcome ?? form?.querySelector("[role=alert], .field-error")?.textContent);
     },
   };
 }
@@ -267,11 +266,12 @@ test("the reversal of a write-off starts from the quantity that was written off"
   expect(reversal.values).toContain("4");
 });
 
-test("a part's page warns of a recalled batch in stock, even in quarantine", async () => {
-  await devnet.run("part create PROBE --as mia");
-  await devnet.run("production lot import PROBE 9 --number PR-1 --as mia");
+test("a part's page warns of a batch whose material is recalled, even in quarantine", async () => {
+  for (const part of ["WIRE", "PROBE"]) await devnet.run(`part create ${part} --as mia`);
+  await devnet.run("production lot import WIRE 9 --number WI-1 --as mia");
+  await devnet.run("production batch create PROBE 4 --number PR-1 --lot WI-1=4 --as mia");
   await devnet.run("production lot quarantine PR-1 --as mia");
-  await devnet.run("service recall create --lot PR-1 --reason Drifts --as mia");
+  await devnet.run("service recall create --lot WI-1 --reason Drifts --as mia");
   const { id } = await resolveVersion(await devnet.actors.as("mia"), "PROBE");
 
   const screen = await openPage("mia", recordHref(idToText("vers", id)));
@@ -308,7 +308,7 @@ test("a node without the despatch says that goods in quarantine may be missing",
   await devnet.run("production lot quarantine CL-2 --as mia");
   expect(await devnet.run("production stock --batch CL-1 --as mia")).toMatch(/unaccounted for/i);
 
-  pruneDespatches(devnet, `${lot}`);
+  devnet.pruneDespatches(`${lot}`);
   const screen = await openAs("mia");
   await screen.show(h(Pages, {}), `/records/${lot}`);
   expect(screen.body.textContent).toMatch(/cannot tell.*Possibly missing/s);

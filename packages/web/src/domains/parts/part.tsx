@@ -62,7 +62,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
       <>
         {recalledLots && (
           <WarningNotices of={recalledLots}>
-            <p>This applies to batches of the part in your stock. {lotsLink}</p>
+            <p>This applies to some of your batches of this part. {lotsLink}</p>
           </WarningNotices>
         )}
         {view.top}
