@@ -133,6 +133,8 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     Lots: lot,
     "shipment: Parts": `${vers}=2`,
     "purchase: Lines": `${vers}=2`,
+    // A row that names the part of a line must also have its due date, which is not a required control.
+    "purchase.change: Lines": "line 1=2",
     "Only these records": ordr,
     Order: ordr,
     "Order or design": subject ?? "Gear",

@@ -258,9 +258,9 @@ test("the release of a batch skips its form, unless the batch has several lots i
 });
 
 test("the reversal of a write-off starts from the quantity that was written off", async () => {
-  await devnet.run("part create SHIM --as mia");
-  const { lot } = await devnet.json("production lot import SHIM 9 --number SH-1 --as mia");
-  await devnet.run("production lot write-off SH-1 4 --as mia");
+  await devnet.run("part create DOWEL --as mia");
+  const { lot } = await devnet.json("production lot import DOWEL 9 --number DO-1 --as mia");
+  await devnet.run("production lot write-off DO-1 4 --as mia");
 
   const reversal = await openForm(await openAs("mia"), `${lot}`, "Reverse a write-off");
   expect(reversal.values).toContain("4");
