@@ -185,7 +185,7 @@ async function openForm(screen: Screen, id: string, title: string) {
       const outcome = await screen.outcomes.pop();
       return outcome instanceof DryRunStop
         ? outcome.ops
-        : (outcome ?? form?.querySelector("[role=alert]")?.textContent);
+        : (outcome ?? form?.querySelector("[role=alert], .field-error")?.textContent);
     },
   };
 }
@@ -208,6 +208,8 @@ test("a purchase order's forms start from its lines, and change only what the us
   expect(await change.submit({ 40: "80" })).toMatchObject([
     { change: { lines: [{ quantity: 2 * quantity, dueAt, price }] } },
   ]);
+  const due = must(change.values.at(-1), "the due date");
+  expect(await change.submit({ [due]: "" })).toContain('"Due" cannot be removed');
 
   const despatch = await openForm(screen, purchase, "Despatch goods");
   expect(despatch.values).toEqual([expect.stringContaining("CORD"), "25", "m"]);
@@ -253,6 +255,67 @@ test("the release of a batch skips its form, unless the batch has several lots i
   const { items } = await (await devnet.actors.as("mia")).api.call(searchNames, { kind: "lot", q: "SP-2" });
   const split = await openForm(screen, must(items[0], "a lot").id, "Release");
   expect(split.form?.textContent).toContain("Only this lot");
+});
+
+test("the reversal of a write-off starts from the quantity that was written off", async () => {
+  await devnet.run("part create DOWEL --as mia");
+  const { lot } = await devnet.json("production lot import DOWEL 9 --number DO-1 --as mia");
+  await devnet.run("production lot write-off DO-1 4 --as mia");
+
+  const reversal = await openForm(await openAs("mia"), `${lot}`, "Reverse a write-off");
+  expect(reversal.values).toContain("4");
+});
+
+test("a part's page warns of a batch whose material is recalled, even in quarantine", async () => {
+  for (const part of ["WIRE", "PROBE"]) await devnet.run(`part create ${part} --as mia`);
+  await devnet.run("production lot import WIRE 9 --number WI-1 --as mia");
+  await devnet.run("production batch create PROBE 4 --number PR-1 --lot WI-1=4 --as mia");
+  await devnet.run("production lot quarantine PR-1 --as mia");
+  await devnet.run("service recall create --lot WI-1 --reason Drifts --as mia");
+  const { id } = await resolveVersion(await devnet.actors.as("mia"), "PROBE");
+
+  const screen = await openPage("mia", recordHref(idToText("vers", id)));
+  expect(screen.body.querySelector(".notice")?.textContent).toMatch(/Recalled.*Drifts/);
+});
+
+test("a unit that a receipt reported missing is unaccounted for until it is found", async () => {
+  const { job } = await devnet.json(
+    "production job start Gear --stock --quantity 1 --machine mia-printer --as mia",
+  );
+  await devnet.run(`production job finish ${job} --prefix GONE --as mia`);
+  await devnet.run("shipment despatch DN-GONE --to sue --unit GONE-1 --as mia");
+  await devnet.run("shipment receive DN-GONE --missing 1=all --as sue");
+
+  expect(await devnet.run("unit show GONE-1 --as mia")).toContain("(unaccounted for)");
+  expect(await devnet.json("part usage Gear --as mia")).toMatchObject({ stock: [{ unaccounted: "1pcs" }] });
+
+  await devnet.run("unit flag GONE-1 lost --as mia");
+  await devnet.run("unit unflag GONE-1 --as mia");
+  expect(await devnet.run("unit show GONE-1 --as mia")).not.toMatch(/unaccounted/i);
+
+  await devnet.run("shipment despatch DN-AGAIN --to sue --unit GONE-1 --as mia");
+  await devnet.run("shipment receive DN-AGAIN --missing 1=all --as sue");
+  const screen = await openPage("mia", `/records/${await devnet.labelOf("GONE-1")}`);
+  expect(screen.body.textContent).toContain("Unaccounted for");
+});
+
+test("a node without the despatch says that goods in quarantine may be missing", async () => {
+  await devnet.run("part create CLIP --as mia");
+  const { lot } = await devnet.json("production lot import CLIP 9 --number CL-1 --as mia");
+  await devnet.run("production lot import CLIP 9 --number CL-2 --as mia");
+  await devnet.run("shipment despatch DN-CLIP --to sue --lot CL-1=4 --as mia");
+  await devnet.run("shipment receive DN-CLIP --missing 1=all --as sue");
+  await devnet.run("production lot quarantine CL-2 --as mia");
+  expect(await devnet.run("production stock --batch CL-1 --as mia")).toMatch(/unaccounted for/i);
+
+  devnet.pruneDespatches(`${lot}`);
+  const screen = await openAs("mia");
+  await screen.show(h(Pages, {}), `/records/${lot}`);
+  expect(screen.body.textContent).toMatch(/cannot tell.*Possibly missing/s);
+  expect(await devnet.run("production stock --batch CL-1 --as mia")).toContain("Possibly missing");
+  expect(await devnet.run("production lot show CL-1 --as mia")).toContain("cannot tell");
+  expect(await devnet.run("production lot release CL-1 --dry-run --as mia")).toContain("cannot tell");
+  expect(await devnet.run("production lot release CL-2 --dry-run --as mia")).not.toContain("cannot tell");
 });
 
 // The remaining tests are last, because they change the records.
