@@ -161,6 +161,7 @@ test("the supply chain of a lot leads to its customer, a lost pallet and a recal
   const unaccounted = card(page, "Unaccounted for");
   await submitForm(unaccounted, "Record as found", { Quantity: "0.4" });
   await unaccounted.getByText(/(600\sg|0\.6\skg) did not arrive/).waitFor();
+  await card(page, "History").getByText("Missing goods found").waitFor();
   await submitForm(unaccounted, "Write off as lost");
   await unaccounted.waitFor({ state: "detached" });
 });
@@ -255,7 +256,7 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   for (const command of [
     `part create ${valve} --name "Ball valve" --as max`,
     `part share ${valve} --with mia --as max`,
-    `production batch create ${valve} 50 --number ${batch} --as max`,
+    `production batch create ${valve} 50 --number ${batch} --serial ${batch}-01..${batch}-50 --as max`,
     `purchase create ${order} --from max --line "max/${valve}=40 at 2" --as mia`,
     `purchase confirm ${order} --as max`,
     `shipment despatch ${note} --purchase ${order} --as max`,
@@ -267,6 +268,7 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
     `shipment despatch LOST-${batch} --to mia --part ${valve}=6 --as max`,
     `shipment receive LOST-${batch} --missing 1=all --as mia`,
     `production lot write-off ${batch} 2 --as max`,
+    `production lot write-off ${batch} 1 --missing --as max`,
   ])
     await devnet.run(command);
 
@@ -283,9 +285,14 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   expect.soft(pdf).toMatch(/Ordered Received Returned Still due .*40 ?pcs 40 ?pcs 37 ?pcs 7 ?pcs/);
   expect.soft(pdf).toMatch(/Leaks.* 30 ?pcs/);
 
+  await goTo(page, "/", "max");
+  await card(page, "Your lots").getByText(/5\spcs unaccounted for/).waitFor();
+  await checkLayout(page, "home with missing goods");
   await goTo(page, `/lists/lots?q=${batch}`, "max");
   await page.getByRole("link", { name: batch, exact: true }).click();
   await page.locator("main", { hasText: /Returned by customers\s*37\spcs/ }).waitFor();
+  expect.soft(await textOf("Unaccounted for")).toContain(`Serial numbers: ${batch}-42..${batch}-46`);
+  await checkLayout(page, "batch with missing pieces");
   await card(page, "History").getByRole("listitem").first().waitFor();
   expect
     .soft(await textOf("History"))
@@ -297,13 +304,18 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   await submitForm(page, "Recall affected goods", { Reason: `${batch} leaks` });
   await page.locator("main", { hasText: /37 of 40 pieces recovered/ }).waitFor();
   expect.soft(await page.locator("main").innerText()).not.toContain("Tell your supplier");
+  await page.getByText(/\d\spcs came back/).first().waitFor();
+  await checkLayout(page, "supply chain with returns");
+  await page.getByRole("link", { name: "Table" }).click();
+  await page.getByRole("row", { name: /Unaccounted for 5\spcs/ }).waitFor();
+  await checkLayout(page, "movements with returns");
   await goTo(page, `/recalls?q=${batch}`);
   await page.getByRole("link", { name: `${batch} leaks` }).click();
   expect.soft(await textOf("Affected lots")).not.toMatch(/Supplier/i);
-  expect.soft(await textOf("Affected lots")).toMatch(/39 pcs 6 pcs/);
+  expect.soft(await textOf("Affected lots")).toMatch(/39 pcs 5 pcs/);
   const whereabouts = await textOf("Where the goods are");
-  expect.soft(whereabouts).toMatch(/Total Unaccounted for In quarantine At customers Written off/i);
-  expect.soft(whereabouts).toMatch(/50 pcs 6 pcs 39 pcs 3 pcs 2 pcs/);
+  expect.soft(whereabouts).toMatch(/Total Unaccounted for In quarantine At customers Written off from stock Written off while missing/i);
+  expect.soft(whereabouts).toMatch(/50 pcs 5 pcs 39 pcs 3 pcs 2 pcs 1 pcs?/);
   await checkLayout(page, "recall with lost, returned and scrapped goods");
   const recall = new URL(page.url()).pathname;
   await goTo(page, recall, "mia");

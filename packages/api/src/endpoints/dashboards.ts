@@ -7,6 +7,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -91,8 +92,10 @@ const dashboardRow = tuple({
   quantity: optional(tuple({ value: countSchema, unit })),
   status: optional(text(1, 16)),
   time: optional(Nanos.schema),
-  /** Overdue, or about to expire. */
+  /** Overdue, about to expire, or with goods that are unaccounted for. */
   isUrgent: boolean,
+  /** The goods of a batch that a receipt reported missing. They are not part of `quantity`. */
+  unaccounted: trailing(tuple({ value: countSchema, unit })),
 });
 export type DashboardRow = ValueOf<typeof dashboardRow>;
 

@@ -308,6 +308,8 @@ const batchTotals = tuple({
   /** At subcontractors outside the network. */
   subcontracted: tracedQuantity,
   lost: tracedQuantity,
+  /** The part of `lost` that was written off while it was unaccounted for. */
+  lostWhileMissing: trailing(tracedQuantity),
 });
 export type BatchTotals = ValueOf<typeof batchTotals>;
 
@@ -327,7 +329,7 @@ export const getBatchTotals = get("/v1/stock/totals", {
 export const listBatchHistory = get("/v1/stock/history", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the events of the company's whole batch to which a lot belongs, newest first. The events of a sold lot end with its sale. More pages may follow a short one. `isComplete` is false if the node lacks the earliest blocks. If the batch has too many lots, `hasAllLots` is false and only the named lot is covered.",
+    "Lists the events of the company's whole batch to which a lot belongs, newest first. The events of a sold lot end with its sale. More pages may follow a short one. `isComplete` is false if the node lacks the earliest blocks. If the batch has too many lots, `hasAllLots` is false and only the named lot is covered. `foundLots` names the lots that the page's splits created for missing goods that were found.",
   query: { owner: idParameter("acct"), lot: idParameter("lot"), after: afterEncrypted, limit: searchLimit },
   response: pageResponse(
     tuple({
@@ -335,6 +337,7 @@ export const listBatchHistory = get("/v1/stock/history", {
       next: nextCursor,
       isComplete: boolean,
       hasAllLots: boolean,
+      foundLots: trailing(list(idText(), 0, SEARCH_PAGE_MAX)),
     }),
   ),
   problems: INDEX_PROBLEMS,

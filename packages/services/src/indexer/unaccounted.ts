@@ -25,6 +25,16 @@ const LATER_OUTFLOWS = `SELECT f.quantity FROM flows f
   AND EXISTS (SELECT 1 FROM flows s WHERE s.target = ? AND s.kind = 'split'
     AND (f.height > s.height OR (f.height = s.height AND f.position > s.position)))`;
 
+const EVER_DESPATCHED = "SELECT DISTINCT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'";
+
+/** Newest first. The goods of a lot with a quarantine event were released before it, and so were at hand. */
+const OUTFLOWS = `SELECT f.kind, f.target, f.quantity,
+    (SELECT COUNT(*) FROM quarantines q WHERE q.lot = f.source
+      AND (q.height < f.height OR (q.height = f.height AND q.position < f.position))) AS quarantines,
+    (SELECT COUNT(*) FROM flows d WHERE d.source = f.target AND d.kind IN ('inTransit', 'shipped')) AS despatches
+  FROM flows f WHERE f.source = ? AND f.kind IN ('split', 'merged', 'lost', 'consumed', 'converted', 'reversed', 'recovered')
+  ORDER BY f.height DESC, f.position DESC`;
+
 /** Goods that have come back from more proposals than this all count as missing. */
 const PROPOSALS_MAX = 8;
 
@@ -90,4 +100,51 @@ export async function findLotCondition(reader: Reader, id: Id<"lot">, { left, st
   const { unaccounted = 0 } = (await findUnaccounted(reader, [id])).get(idToText("lot", id)) ?? {};
   const isAllMissing = unaccounted > 0 && unaccounted === left;
   return { unaccounted, status: isAllMissing ? ("UNACCOUNTED" as const) : status };
+}
+
+/** What has become of goods that were missing. */
+interface Outcomes {
+  /** The quantity that was written off while it was missing, and has not been restored. */
+  readonly writtenOff: number;
+  /** The lots that were split off for goods that were found. */
+  readonly foundLots: readonly string[];
+}
+
+/** Undoes the lot's outflows one by one, because each took missing goods only when no others were left. */
+async function outcomesOf({ sql, state }: Source, lot: string, missing: number): Promise<Outcomes> {
+  let left: number = state.get(lots, storedId("lot", lot))?.left ?? 0;
+  let writtenOff = 0;
+  const foundLots = new Set<string>();
+
+  for (const flow of await sql.query(OUTFLOWS, [lot])) {
+    const quantity = numberIn(flow, "quantity");
+    // Restored goods get a lot of their own. They count against the latest write-offs, which are the missing goods.
+    if (flow["kind"] === "recovered") {
+      writtenOff -= quantity;
+      continue;
+    }
+
+    const taken = Math.min(missing, left + quantity) - Math.min(missing, left);
+    left += quantity;
+    if (taken === 0 || numberIn(flow, "quarantines") > 0) continue;
+
+    if (flow["kind"] === "lost") writtenOff += taken;
+    // The correction of a receipt also splits goods off, but sends them to the receiver.
+    if (flow["kind"] === "split" && numberIn(flow, "despatches") === 0) foundLots.add(textIn(flow, "target"));
+  }
+  return { writtenOff: Math.max(0, writtenOff), foundLots: [...foundLots] };
+}
+
+/** Adds up the outcomes of the lots' missing goods. The caller must check that the viewer may read the lots. */
+export async function findMissingOutcomes(reader: Source, ids: readonly string[]): Promise<Outcomes> {
+  const all: Outcomes[] = [];
+  for (const row of await queryEach(reader.sql, EVER_DESPATCHED, [...new Set(ids)])) {
+    const lot = textIn(row, "source");
+    const missing = await missingAtEnd(reader, storedId("lot", lot), storedId("ship", textIn(row, "target")));
+    if (missing > 0) all.push(await outcomesOf(reader, lot, missing));
+  }
+  return {
+    writtenOff: all.reduce((sum, it) => sum + it.writtenOff, 0),
+    foundLots: all.flatMap((it) => it.foundLots),
+  };
 }

@@ -1,7 +1,8 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
+import { getDashboard, listBatchHistory } from "@touchmark/api";
 import { Api, type Fetch } from "@touchmark/client";
 import { idToText, must } from "@touchmark/core";
-import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
+import { isEvent, lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
 import {
   type AnyTask,
   findMine,
@@ -16,6 +17,7 @@ import { deliveryNoteDocument, documentToPdf } from "@touchmark/tasks/internal/d
 import { editorOf, recordOptions } from "@touchmark/tasks/internal/forms";
 import {
   amendBatch,
+  chainRowsOf,
   customersOf,
   describeCustomerGoods,
   findNamesakes,
@@ -423,6 +425,10 @@ taskStories("recalls", {
     await mia("shipment receive ZN-1 --serial V001..V038");
     const totals = () => story.json("production lot show V-1 --as mia");
     expect(await totals()).toMatchObject({ subcontracted: "2pcs", lost: "3pcs", left: "75pcs" });
+    const rows = chainRowsOf(await readSupplyChain(await story.as("mia"), "V-1"));
+    const quantitiesOf = (kind: string) => rows.filter((it) => it.kind === kind).map((it) => it.quantity);
+    expect(quantitiesOf("deliveredOutside")).toEqual([40, 5, 20]);
+    expect(quantitiesOf("takenBack")).toEqual([38, 5]);
 
     await mia("service recall create --lot V-1 --reason Porous");
     expect(await mia("service recall show Porous")).toMatch(
@@ -510,7 +516,13 @@ taskStories("recalls", {
       await story.run(`shipment receive ${reference} ${differences} --as max`);
     };
     await mia("part create COG");
-    await mia("production lot import COG 100 --number C-1");
+    await mia("production lot import COG 100 --number C-1 --serial C001..C100");
+    const client = await story.as("mia");
+    const owner = await client.me();
+    const rowsOf = async (kind: string) =>
+      chainRowsOf(await readSupplyChain(client, "C-1"))
+        .filter((it) => it.kind === kind)
+        .map((it) => it.quantity);
 
     await deliver("DN-M1", 20, "--missing 1=all");
     expect(await mia("production stock --batch C-1")).toMatch(/unaccounted for.*C-1 +80pcs +OPEN +20pcs/is);
@@ -518,7 +530,13 @@ taskStories("recalls", {
     expect(await story.json("part usage COG --as mia")).toMatchObject({
       stock: [{ available: "80pcs", unaccounted: "20pcs" }],
     });
-    const { items } = await showStock(await story.as("mia"), { batchNumber: "C-1" });
+    const { lists } = await client.api.call(getDashboard, { company: owner, name: "maker" });
+    expect(lists.find((it) => it.name === "stock")?.items[0]).toMatchObject({
+      name: "C-1",
+      quantity: { value: 80 },
+      unaccounted: { value: 20 },
+    });
+    const { items } = await showStock(client, { batchNumber: "C-1" });
     const lost = idToText("lot", must(items[0]?.lots.at(-1), "the shipped lot"));
     for (const task of [releaseLot, inspectLot, splitLot])
       expect(await isOffered(story, task, lost, "mia")).toBe(false);
@@ -537,6 +555,10 @@ taskStories("recalls", {
     await deliver("DN-M2", 10, "--damaged 1=1 --rejected 1=2");
     await deliver("DN-M3", 10, "--missing 1=5 --damaged 1=3");
     expect(await totals()).toMatchObject({ left: "65pcs", despatched: "9pcs", unaccounted: "25pcs" });
+    expect(await totals()).toMatchObject({
+      missingSerials: ["C001..C020", expect.stringMatching(/^5 of these: C0\d\d\.\.C0\d\d$/)],
+    });
+    expect(await rowsOf("unaccountedFor")).toEqual([20, 5]);
     await mia("production lot release C-1");
     expect(await story.json("production stock --batch C-1 --as mia")).toMatchObject({
       onHold: "3pcs",
@@ -558,6 +580,11 @@ taskStories("recalls", {
 
     await mia("production lot quarantine C-1 --found --quantity 4");
     expect(await totals()).toMatchObject({ left: "67pcs", despatched: "11pcs", unaccounted: "21pcs" });
+    const history = await client.api.call(listBatchHistory, { owner, lot: must(items[0]?.lots[0], "a lot"), limit: 100 });
+    const finds = history.items.flatMap(({ event }) =>
+      isEvent(event, "lot.split") && history.foundLots?.includes(idToText("lot", event.part)) ? [event.quantity] : [],
+    );
+    expect(finds).toEqual([4]);
     await mia("production lot write-off C-1 19 --missing");
 
     const { recall } = await story.json("service recall create --lot C-1 --reason Chipped --as mia");
@@ -566,10 +593,20 @@ taskStories("recalls", {
         { total: "100pcs", inQuarantine: "67pcs", atCustomers: "11pcs", lost: "20pcs", unaccounted: "2pcs" },
       ],
     });
+    expect(await mia(`service recall show ${recall}`)).toMatch(
+      /Written off from stock +Written off while missing.* 11pcs +1pcs +19pcs/is,
+    );
     await mia(`service recall cancel ${recall}`);
     story.advance("1m");
     await mia(`service recall release ${recall}`);
     expect(await totals()).toMatchObject({ left: "67pcs", unaccounted: "2pcs" });
+
+    // A return has a row of its own, and does not change the quantity that was shipped.
+    const shipped = await rowsOf("shipped");
+    await story.run("shipment return DN-M2 --goods COG=3 --reference RMA-M2 --reason Chipped --as max");
+    await mia("shipment receive RMA-M2");
+    expect(await rowsOf("cameBack")).toEqual([3]);
+    expect(await rowsOf("shipped")).toEqual(shipped);
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

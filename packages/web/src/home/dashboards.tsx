@@ -44,6 +44,15 @@ const ordersDue = listCard("Orders due", "ordersDue", {
 });
 const ordersDueStat = countStat("Orders due", "ordersDue", "late or overdue");
 
+const yourLots = listCard("Your lots", "stock", {
+  empty: "You have no lots in stock.",
+  links: { "All lots": "/lists/lots" },
+  action: TRACE,
+});
+/** A maker starts on another tab than "Lots", and must still see that goods are missing. */
+const yourLotsIfMissing: Panel = (figures) =>
+  figures.lists.some((it) => it.name === "stock" && it.urgent > 0) ? yourLots(figures) : null;
+
 function ApplicationCount() {
   const load = useInbox(({ items, isComplete }) => {
     const waiting = items.filter((it) => ["application.decide", "participant.verify"].includes(it.action));
@@ -59,7 +68,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     roles: ["maker"],
     staff: ["production", "finance"],
     stats: [ordersDueStat, measureStat("made"), yieldStat, measureStat("sales")],
-    cards: [ordersDue, measureChart("made"), yieldChart, salesChart],
+    cards: [ordersDue, yourLotsIfMissing, measureChart("made"), yieldChart, salesChart],
   },
   {
     name: "supplier",
@@ -68,11 +77,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     action: ["Find a lot", "/lists/lots"],
     stats: [countStat("Batches in stock", "stock"), measureStat("delivered"), measureStat("sales")],
     cards: [
-      listCard("Your lots", "stock", {
-        empty: "You have no lots in stock.",
-        links: { "All lots": "/lists/lots" },
-        action: TRACE,
-      }),
+      yourLots,
       listCard("Where your lots went", "deliveries", {
         empty: "No customer has accepted a lot yet.",
         links: { Shipments: "/shipments" },

@@ -1,7 +1,7 @@
 /** The parts of a dashboard. Each renders nothing if the reader's role does not cover its data. */
 
 import { DASHBOARD_DAYS, type DashboardListName, type DashboardRow, type Metric } from "@touchmark/api";
-import { formatUnit } from "@touchmark/client/text";
+import { formatUnit, quantityText } from "@touchmark/client/text";
 import {
   daysOf,
   type Figures,
@@ -170,7 +170,7 @@ interface ListOptions {
 }
 
 function Row({ row, when, hasState, urgency, action }: ListOptions & { readonly row: DashboardRow }) {
-  const { record, name, version, party, note, quantity, status, time, isUrgent } = row;
+  const { record, name, version, party, note, quantity, status, time, isUrgent, unaccounted } = row;
   const product = version && <DesignTitle version={version} />;
   const facts = [
     name && product,
@@ -191,6 +191,9 @@ function Row({ row, when, hasState, urgency, action }: ListOptions & { readonly 
           {hasState && <RecordState id={record} revision={`${isUrgent} ${quantity?.value}`} />}
           {status && status !== "OPEN" && <RecordStatus id={record} status={status} />}
           <WarningBadges of={record} />
+          {unaccounted && (
+            <Badge tone="danger">{quantityText(unaccounted.value, unaccounted.unit)} unaccounted for</Badge>
+          )}
           {isUrgent && urgency && <Badge tone="warning">{urgency}</Badge>}
         </div>
         <p class="muted small">{facts.filter(Boolean).flatMap((it, at) => [at > 0 && " · ", it])}</p>

@@ -53,10 +53,14 @@ function curveThrough(points: readonly Point[]): string {
 
 function arrowText(movements: ReturnType<typeof groupSupplyChain>["arrows"][number]["movements"]): string {
   const [kind, other] = new Set(movements.map((it) => it.kind));
-  const isNamed =
-    other === undefined && (kind === "removed" || kind === "notAccepted" || kind === "cameBack");
-  const total = movements.every((it) => it.quantity === 0) ? "Reversed or returned" : totalText(movements);
-  return isNamed ? humanize(kind) : total;
+  if (other === undefined && (kind === "removed" || kind === "notAccepted")) return humanize(kind);
+  if (movements.every((it) => it.quantity === 0)) return "Reversed or returned";
+
+  const total = totalText(movements);
+  if (other === undefined && kind === "cameBack") return total ? `${total} came back` : humanize(kind);
+
+  const takenBack = totalText(movements.map(({ takenBack: quantity, unit }) => ({ quantity, unit })));
+  return takenBack ? `${total}, ${takenBack} taken back` : total;
 }
 
 function layOut(chain: SupplyChain) {

@@ -43,14 +43,21 @@ export function unaccountedText(nodes: readonly ChainNode[]): string {
 
 type Flag = readonly [label: string, tone: Tone];
 
-function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
+/** These apply only to the goods that are still in a record, and not to all that have passed through it. */
+function stockFlags({ record }: ChainNode): readonly Flag[] {
+  const flags: readonly (Flag | false)[] = [
+    record?.status === "QUARANTINED" && ["In quarantine", "warning"],
+    Boolean(record?.balance?.unaccounted) && ["Unaccounted for", "danger"],
+    record?.status === "IN_TRANSIT" && ["In transit", "info"],
+  ];
+  return flags.filter((it) => it !== false);
+}
+
+function findingFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
   const flags: readonly (Flag | false | undefined)[] = [
     ...(record?.warnings ?? []).map((it): Flag => [WARNING_LABELS[it.kind], "danger"]),
     record?.hasFailedInspection && ["Failed inspection", "danger"],
     record?.hasDeviation && ["Deviation", "info"],
-    record?.status === "QUARANTINED" && ["In quarantine", "warning"],
-    Boolean(record?.balance?.unaccounted) && ["Unaccounted for", "danger"],
-    record?.status === "IN_TRANSIT" && ["In transit", "info"],
     ...(record?.certificates ?? []).map((it): Flag => [`Certified: ${it.standard}`, "success"]),
     kind === "supplier" && id === undefined && ["Not verified", "neutral"],
     hasMore && ["More not shown", "warning"],
@@ -60,21 +67,30 @@ function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
 
 /** A flag that only some of the records have comes with their number. */
 export function flagsOf(nodes: readonly ChainNode[]): readonly Flag[] {
-  const all = nodes.flatMap(ownFlags);
+  const all = nodes.flatMap((it) => [...findingFlags(it), ...stockFlags(it)]);
   return [...new Map(all)].map(([label, tone]) => {
     const count = all.filter(([it]) => it === label).length;
     return [count < nodes.length ? `${label} (${count})` : label, tone];
   });
 }
 
-export function Flags({ of }: { readonly of: readonly ChainNode[] }) {
+function Badges({ flags }: { readonly flags: readonly Flag[] }) {
   return (
     <span class="chain-flags">
-      {flagsOf(of).map(([label, tone]) => (
+      {flags.map(([label, tone]) => (
         <Badge tone={tone}>{label}</Badge>
       ))}
     </span>
   );
+}
+
+export function Flags({ of }: { readonly of: readonly ChainNode[] }) {
+  return <Badges flags={flagsOf(of)} />;
+}
+
+/** For a row with a movement's quantity, to which the state of the remaining stock does not apply. */
+export function Findings({ of }: { readonly of: ChainNode | undefined }) {
+  return <Badges flags={of ? findingFlags(of) : []} />;
 }
 
 /** The caller can no longer read the record of sold goods, but can still trace them. */

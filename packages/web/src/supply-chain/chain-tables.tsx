@@ -1,10 +1,11 @@
 import { describeWarning } from "@touchmark/tasks/internal";
-import type {
-  ChainBox,
-  ChainNode,
-  Delivery,
-  Movement,
-  SupplyChain,
+import {
+  type ChainBox,
+  type ChainNode,
+  type ChainRow,
+  chainRowsOf,
+  type Delivery,
+  type SupplyChain,
 } from "@touchmark/tasks/internal/production";
 import { recordPath } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
@@ -14,14 +15,9 @@ import { Dialog } from "../ui/dialog.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { actionsColumn, type Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
-import { Flags, NodeLink, stockText, totalText } from "./chain-labels.tsx";
+import { Findings, Flags, NodeLink, stockText, totalText } from "./chain-labels.tsx";
 
 const ROWS_SHOWN = 25;
-
-const AMOUNT_COLUMNS: readonly Column<Delivery | Movement>[] = [
-  { header: "Movement", wideOnly: true, cell: (it) => humanize(it.kind) },
-  { header: "Quantity", number: true, cell: (it) => totalText([it]) },
-];
 
 interface ChainTableProps<Row> {
   readonly chain: SupplyChain;
@@ -31,11 +27,11 @@ interface ChainTableProps<Row> {
 }
 
 /** The label names the CSV file, which must not pass for a complete list either. */
-function ChainTable<Row extends Delivery | Movement>({ chain, label, rows, columns }: ChainTableProps<Row>) {
+function ChainTable<Row extends Delivery | ChainRow>({ chain, label, rows, columns }: ChainTableProps<Row>) {
   return (
     <PagedTable<Row>
       label={`${label} of ${chain.root.name}${chain.gaps.length > 0 ? ", incomplete" : ""}`}
-      columns={[...columns, ...AMOUNT_COLUMNS]}
+      columns={columns}
       rows={rows}
       keyOf={(it) => rows.indexOf(it)}
       step={ROWS_SHOWN}
@@ -46,12 +42,14 @@ function ChainTable<Row extends Delivery | Movement>({ chain, label, rows, colum
 
 export function MovementTable({ chain }: { readonly chain: SupplyChain }) {
   const { nodes } = chain;
-  const columns: readonly Column<Movement>[] = [
+  const columns: readonly Column<ChainRow>[] = [
     { header: "From", cell: (it) => <NodeLink node={nodes.get(it.from)} /> },
-    { header: "To", cell: (it) => <NodeLink node={nodes.get(it.to)} /> },
-    { header: "Status", wideOnly: true, cell: (it) => <Flags of={[nodes.get(it.to) ?? []].flat()} /> },
+    { header: "To", cell: (it) => it.to && <NodeLink node={nodes.get(it.to)} /> },
+    { header: "Findings", wideOnly: true, cell: (it) => <Findings of={nodes.get(it.to ?? it.from)} /> },
+    { header: "Movement", cell: (it) => humanize(it.kind) },
+    { header: "Quantity", number: true, cell: (it) => totalText([it]) },
   ];
-  return <ChainTable chain={chain} label="Movements" rows={chain.movements} columns={columns} />;
+  return <ChainTable chain={chain} label="Movements" rows={chainRowsOf(chain)} columns={columns} />;
 }
 
 const DELIVERY_COLUMNS: readonly Column<Delivery>[] = [
@@ -63,6 +61,8 @@ const DELIVERY_COLUMNS: readonly Column<Delivery>[] = [
     wideOnly: true,
     cell: (it) => it.goods.record?.delivery?.reference ?? <NodeLink node={it.shipment} />,
   },
+  { header: "Movement", wideOnly: true, cell: (it) => humanize(it.kind) },
+  { header: "Not returned", number: true, cell: (it) => totalText([it]) },
 ];
 
 export function DeliveryTable(props: Pick<ChainTableProps<Delivery>, "chain" | "rows">) {

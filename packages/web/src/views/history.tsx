@@ -42,6 +42,8 @@ interface HistoryPage {
   readonly items: readonly FeedEvent[];
   readonly next: string | undefined;
   readonly isComplete: boolean;
+  /** Replaces the usual title of an event, if the node knows more than the event says. */
+  readonly titleOf?: (event: FeedEvent["event"]) => string | undefined;
 }
 
 export function History({ id, merged }: { readonly id: string; readonly merged?: MergedHistory }) {
@@ -49,7 +51,7 @@ export function History({ id, merged }: { readonly id: string; readonly merged?:
   const [after, setAfter] = useState<string>();
   const read = async (client: TaskClient) => {
     const query = { after, limit: PAGE_EVENTS };
-    const page = merged
+    const page: HistoryPage & { readonly note: string } = merged
       ? await merged.read(client, query)
       : { ...(await client.api.call(listHistory, { id, ...query })), note: "" };
 
@@ -60,7 +62,9 @@ export function History({ id, merged }: { readonly id: string; readonly merged?:
         describeEvent(client, event, subject),
       );
       const record = merged?.recordOf(event) ?? id;
-      return text ? [{ time, cursor, record, kind: event.kind, ...text }] : [];
+      if (text === undefined) return [];
+      const title = page.titleOf?.(event) ?? text.title;
+      return [{ time, cursor, record, kind: event.kind, title, details: text.details }];
     });
     return { ...page, entries: (await Promise.all(entries)).flat() };
   };

@@ -34,7 +34,12 @@ const ORDERS_DUE: Panel = { isInRole: reads("order", "purchase"), lists: ["order
 const SALES: Panel = { isInRole: reads("order", "purchase", "pay"), metrics: ["sales", "unpriced"] };
 
 const PANELS: Readonly<Record<DashboardName, readonly Panel[]>> = {
-  maker: [ORDERS_DUE, { isInRole: PRODUCTION, metrics: ["made", "scrapped", "rejected"] }, SALES],
+  maker: [
+    ORDERS_DUE,
+    { isInRole: PRODUCTION, metrics: ["made", "scrapped", "rejected"] },
+    { isInRole: reads("lot", "shipment"), lists: ["stock"] },
+    SALES,
+  ],
   quality: [{ isInRole: PRODUCTION, metrics: ["passed", "failed"], lists: ["failures", "quarantine"] }],
   supplier: [
     { isInRole: reads("lot", "shipment"), metrics: ["delivered"], lists: ["deliveries", "stock"] },

@@ -1,10 +1,11 @@
 /** The lots whose events form a batch's history. They are the lots that the batch's totals add up. */
 import { equalBytes, Height, type Id, idToText } from "@touchmark/core";
-import { lots } from "@touchmark/state";
+import { isEvent, lots, type Named } from "@touchmark/state";
 import { numberIn, queryEach, textIn } from "../../indexer/database.ts";
 import type { EventPosition, HistorySource } from "../../indexer/history.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
+import { findMissingOutcomes } from "../../indexer/unaccounted.ts";
 import { findBatchFlows } from "./batch-totals.ts";
 
 /** Each page reads the newest events of every lot. */
@@ -39,4 +40,14 @@ export async function findHistorySources(reader: Reader, company: Id<"acct">, lo
     return end === undefined ? [] : [{ record, isSharedOnly: false, end }];
   });
   return { sources, hasAllLots };
+}
+
+/** The ledger records a find as a split. Returns the new lots of those splits among the events. */
+export async function findFoundLots(reader: Reader, events: readonly Named[]): Promise<readonly string[]> {
+  const splits = events.flatMap((it) => (isEvent(it, "lot.split") ? [it] : []));
+  const { foundLots } = await findMissingOutcomes(
+    reader,
+    splits.map((it) => idToText("lot", it.lot)),
+  );
+  return splits.map((it) => idToText("lot", it.part)).filter((it) => foundLots.includes(it));
 }

@@ -5,6 +5,7 @@ import { deliveredLots, isMarked, outsideDeliveries, type StateView, shipments }
 import { marks, numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
+import { findMissingOutcomes } from "../../indexer/unaccounted.ts";
 import { batchKeyOf, findBatches } from "./batch-lots.ts";
 
 /** Each despatch and each return adds a lot. */
@@ -183,6 +184,9 @@ export async function findBatchTotals(
   const total = (name: keyof BatchTotals) =>
     movements.reduce((sum, it) => sum + (it.effects[name] ?? 0) * it.quantity, 0);
 
+  const writtenOffLots = flows.source.filter((it) => it["kind"] === "lost").map((it) => textIn(it, "source"));
+  const { writtenOff } = await findMissingOutcomes(reader, writtenOffLots.filter(isCovered));
+
   const totals = {
     received: total("received"),
     reversed: total("reversed"),
@@ -193,6 +197,8 @@ export async function findBatchTotals(
     sentBack: total("sentBack"),
     subcontracted: total("subcontracted"),
     lost: total("lost"),
+    // The index can be a block behind the state.
+    lostWhileMissing: Math.min(writtenOff, total("lost")),
   };
   return Object.values(totals).every((it) => Number.isSafeInteger(it) && it >= 0) ? totals : undefined;
 }

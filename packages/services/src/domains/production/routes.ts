@@ -18,7 +18,7 @@ import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readMergedHistory } from "../../indexer/history.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { findUnaccounted } from "../../indexer/unaccounted.ts";
-import { findHistorySources } from "./batch-history.ts";
+import { findFoundLots, findHistorySources } from "./batch-history.ts";
 import { findBatches } from "./batch-lots.ts";
 import { findBatchTotals } from "./batch-totals.ts";
 import { findReceipts } from "./receipts.ts";
@@ -74,8 +74,10 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const range = { after: cursors.read(after), limit };
 
     const sql = await currentIndex(service);
-    const { sources, hasAllLots } = await findHistorySources({ sql, state: chain.view, viewer }, owner, lot);
+    const reader = { sql, state: chain.view, viewer };
+    const { sources, hasAllLots } = await findHistorySources(reader, owner, lot);
     const { items, next } = await readMergedHistory(sql, chain, viewer, sources, range);
+    const events = items.map((it) => it.event).filter((it) => !isCustom(it));
 
     return {
       // N-475: a client need not have the chain's custom modules.
@@ -83,6 +85,7 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       next: cursors.write(next),
       isComplete: chain.first <= 1,
       hasAllLots,
+      foundLots: await findFoundLots(reader, events),
     };
   }),
   route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {

@@ -53,6 +53,8 @@ export interface DashboardSource extends Present {
 interface Fields extends Partial<Omit<DashboardRow, "record" | "name" | "version">> {
   /** The record that gives the row its name and its product, if that is not the row's own record. */
   readonly subject?: string;
+  /** The row is shown, but is not part of the list's total. */
+  readonly isUncounted?: boolean;
 }
 type Entry = Fields & { readonly record: string };
 
@@ -152,25 +154,37 @@ function unitOf(state: StateView, id: Id<"vers">): string | undefined {
 }
 
 /** One entry for each batch. It has no quantity if the list is incomplete, and no status if its lots differ. */
-async function lotsWith(list: ListReader, statuses: readonly string[]): Promise<readonly Entry[]> {
+async function lotsWith(
+  list: ListReader,
+  statuses: readonly string[],
+  { includesMissing = false } = {},
+): Promise<readonly Entry[]> {
   const owned = await list.own("lot", lots, "owner", statuses);
   const missing = await findUnaccounted(
     list.source,
     owned.map((it) => storedId("lot", it.record)),
   );
   const found = owned
-    .map((it) => ({ ...it, left: it.left - (missing.get(it.record)?.unaccounted ?? 0) }))
-    .filter((it) => it.left > 0);
+    .map((lot) => {
+      const unaccounted = missing.get(lot.record)?.unaccounted ?? 0;
+      return { ...lot, left: lot.left - unaccounted, unaccounted: includesMissing ? unaccounted : 0 };
+    })
+    .filter((it) => it.left + it.unaccounted > 0);
 
   const ids = found.map((it) => it.record);
   const rows = await queryEach(list.source.sql, "SELECT id, batch_key FROM stock WHERE id IN (?)", ids);
   const keys = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "batch_key")]));
   return Array.from(Map.groupBy(found, (it) => keys.get(it.record) ?? it.record).values(), (batch) => {
-    const { record, status } = must(batch.at(-1), "a batch's oldest lot");
+    const atHand = batch.filter((it) => it.left > 0);
+    const incomplete = batch.filter((it) => it.unaccounted > 0);
+    const { record, status } = must(atHand.at(-1) ?? batch.at(-1), "a batch's oldest lot");
     return {
       record,
-      status: batch.every((it) => it.status === status) ? status : undefined,
-      quantity: list.isComplete ? sumOf(batch.map(({ left, unit }) => ({ value: left, unit }))) : undefined,
+      status: atHand.length > 0 && atHand.every((it) => it.status === status) ? status : undefined,
+      quantity: list.isComplete ? sumOf(atHand.map(({ left, unit }) => ({ value: left, unit }))) : undefined,
+      unaccounted: sumOf(incomplete.map(({ unaccounted, unit }) => ({ value: unaccounted, unit }))),
+      isUrgent: incomplete.length > 0,
+      isUncounted: atHand.length === 0,
     };
   });
 }
@@ -197,7 +211,12 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
   failures: (list) => list.latest("failed"),
   deliveries: (list) => list.latest("delivered"),
   quarantine: (list) => lotsWith(list, ["QUARANTINED", "BLOCKED"]),
-  stock: (list) => lotsWith(list, ["OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"]),
+  /** Batches with missing goods come first, so that the limit of rows does not hide them. */
+  async stock(list) {
+    const statuses = ["OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"];
+    const all = await lotsWith(list, statuses, { includesMissing: true });
+    return all.toSorted((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
+  },
   async arriving(list) {
     const sent = await list.own("ship", shipments, "receiver", ["IN_TRANSIT", "QUARANTINED"]);
     const ordered = await list.own("pord", purchaseOrders, "buyer", ["CONFIRMED"]);
@@ -289,16 +308,16 @@ export async function findList(source: DashboardSource, name: DashboardListName)
     first.map((it) => it.subject ?? it.record),
   );
   const items = first.map(
-    ({ record, subject = record, party, note, quantity, status, time, isUrgent = false }) => {
+    ({ record, subject = record, party, note, quantity, status, time, isUrgent = false, unaccounted }) => {
       const row = names.find((it) => it["id"] === subject) ?? {};
       const version = row["version"] ? storedId("vers", textIn(row, "version")) : undefined;
-      return { record, name: textIn(row, "name"), version, party, note, quantity, status, time, isUrgent };
+      return { record, name: textIn(row, "name"), version, party, note, quantity, status, time, isUrgent, unaccounted };
     },
   );
   return {
     name,
     items,
-    total: all.length,
+    total: all.filter((it) => !it.isUncounted).length,
     urgent: all.filter((it) => it.isUrgent).length,
     isComplete: list.isComplete,
   };

@@ -17,4 +17,5 @@ export { countedNumberOf, foundNumberOf } from "./stock-count.ts";
 export * from "./tracing/supply-chain.ts";
 export * from "./tracing/supply-chain-groups.ts";
 export { TRACE_EDGES_DEFAULT, type Trace } from "./tracing/trace.ts";
+export type { MissingPieces } from "./unaccounted.ts";
 export { type HeldLot, proveBatch, readBatches, reportedBatchesOf } from "./whole-batch.ts";

@@ -16,6 +16,7 @@ import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
 import { BATCH_STATUSES, lotCaution, lotState, quantityAtHand, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
+import { readMissingPieces } from "./unaccounted.ts";
 import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
 /** Each takes a request. The batch's trace has all deliveries. */
@@ -102,6 +103,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     receipts,
     inputs,
     totals: reported?.totals,
+    missingPieces: await readMissingPieces(client, whole?.stock ?? []),
     /** Absent unless the node has listed all of the batch's lots. */
     inStock: whole?.isComplete ? totalsOf(whole.stock.map((it) => it.record)) : undefined,
     /** Absent if this lot has all of the batch's stock, and none is missing. */
@@ -188,10 +190,20 @@ export const showLot = read({
       returned: total("Returned by customers", "returned"),
       sentBack: total("Returned to suppliers", "sentBack"),
       subcontracted: total("At subcontractors", "subcontracted"),
-      lost: total("Written off", "lost"),
+      lost: total("Written off", "lost").note(({ stock, totals }) =>
+        stock && totals?.lostWhileMissing
+          ? `including ${quantityText(totals.lostWhileMissing, stock.unit)} while missing`
+          : undefined,
+      ),
       unaccounted: out.quantity("Unaccounted for", ({ stock, inStock }) =>
         stock && inStock?.unaccounted ? [inStock.unaccounted, stock.unit] : undefined,
       ),
+      missingSerials: out
+        .list(
+          (it) => it.missingPieces,
+          (item) => item.text("Missing serial numbers", (it) => it.serials),
+        )
+        .only("text", "json"),
       left: out
         .quantity("Left", ({ stock, inStock }) => stock && [(inStock ?? stock).left, stock.unit])
         .note(describeLeft),

@@ -110,3 +110,19 @@ export function checkSerials(serials: readonly string[]): void {
     seen.add(serial);
   }
 }
+
+function isNextSerial(previous: string, serial: string): boolean {
+  const pattern = patternFrom(previous);
+  return pattern !== undefined && patternSerial(pattern, 1) === serial;
+}
+
+/** The reverse of `expandSerials`: writes consecutive serial numbers as a range. */
+export function compactSerials(serials: readonly string[]): readonly string[] {
+  const ranges: { readonly first: string; last: string }[] = [];
+  for (const serial of serials) {
+    const range = ranges.at(-1);
+    if (range !== undefined && isNextSerial(range.last, serial)) range.last = serial;
+    else ranges.push({ first: serial, last: serial });
+  }
+  return ranges.map(({ first, last }) => (first === last ? first : `${first}..${last}`));
+}

@@ -17,6 +17,8 @@ import type { Found } from "../../records/names.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { suggest } from "../../runtime/task-runner.ts";
 import { isAllMissing, quantityAtHand } from "./lists.ts";
+import { piecesOfLot } from "./pieces.ts";
+import { compactSerials } from "./serials.ts";
 import { type HeldLot, readWholeBatch, withUnaccounted } from "./whole-batch.ts";
 
 type OwnLot = Found<"lot", HeldLot>;
@@ -41,6 +43,37 @@ export async function findMissingLots(client: TaskClient, id: Id<"lot">, isSingl
   const missing = stock?.filter((it) => it.record.unaccounted !== undefined) ?? [];
   if (missing.length > 0) return missing;
   throw new InputError("none of these goods are unaccounted for", "Check the batch's page.", "NOT_FOUND");
+}
+
+/** A page reads and verifies each piece that it names. */
+const NAMED_PIECES_MAX = 2_000;
+
+export interface MissingPieces {
+  readonly lot: Id<"lot">;
+  /** For example "SN-001..SN-060". */
+  readonly serials: string;
+}
+
+async function describeMissingPieces(client: TaskClient, { id, record }: OwnLot): Promise<string> {
+  // The rest of the page is of use without a batch's list of serial numbers.
+  const pieces = await piecesOfLot(client, id).catch(() => undefined);
+  if (pieces === undefined) return "not available from this node";
+
+  const serials = compactSerials(pieces.map((it) => it.serial)).join(", ");
+  // The lot's record does not say which of its pieces are missing, and which came back damaged or rejected.
+  return isAllMissing(record) ? serials : `${record.unaccounted} of these: ${serials}`;
+}
+
+/** The serial numbers of the missing goods, for each serialised lot that has some. */
+export async function readMissingPieces(client: TaskClient, stock: readonly OwnLot[]) {
+  const rows: MissingPieces[] = [];
+  let piecesLeft = NAMED_PIECES_MAX;
+  for (const lot of stock.filter(({ record }) => record.unaccounted && record.positions)) {
+    const fits = lot.record.left <= piecesLeft;
+    if (fits) piecesLeft -= lot.record.left;
+    rows.push({ lot: lot.id, serials: fits ? await describeMissingPieces(client, lot) : "too many to list" });
+  }
+  return rows;
 }
 
 /** The lots as if they held only their missing goods, and had those at hand, so that a share takes no others. */

@@ -29,6 +29,7 @@ async function readPlaces(
 
   const ids = new Set(recalled.map((it) => idToText("lot", it.id)));
   const stock = totalsOf(batch.stock.filter((it) => ids.has(idToText("lot", it.id))));
+  const { lost, lostWhileMissing = 0 } = totals;
   return {
     open: stock.left - stock.held - stock.inTransit,
     held: stock.held,
@@ -38,7 +39,8 @@ async function readPlaces(
     consumed: totals.consumed,
     converted: totals.converted,
     sentBack: totals.sentBack,
-    lost: totals.lost,
+    lostFromStock: lost - lostWhileMissing,
+    lostWhileMissing,
     unaccounted: stock.unaccounted,
   };
 }
@@ -81,11 +83,12 @@ type Whereabouts = Awaited<ReturnType<typeof readWhereabouts>>;
 
 export function describeWhereabouts({ rows, isComplete }: Whereabouts): string {
   const hasMissingGoods = rows.some((it) => it.places.unaccounted > 0);
-  const hasWriteOffs = rows.some((it) => it.places.lost > 0);
+  const hasScrap = rows.some((it) => it.places.lostFromStock > 0);
+  const hasLostGoods = rows.some((it) => it.places.lostWhileMissing > 0);
   const sentences = [
     "Each row adds up to its total. Goods that came back count where they are now.",
-    hasWriteOffs &&
-      "Goods that were written off can be scrapped or lost. The history of their batch gives the reason.",
+    hasScrap && "Write-offs from stock include scrap. The history of their batch gives the reason.",
+    hasLostGoods && "Goods that were written off while missing were never found, and may still be in use.",
     hasMissingGoods &&
       "Goods that a receipt reported missing are unaccounted for. Open their batch to record them as found, or to write them off.",
     !isComplete && "The node cannot add up some batches, which are left out.",
@@ -120,6 +123,13 @@ export const WHEREABOUTS_COLUMNS = tableColumns<Whereabouts["rows"][number]>((ou
     consumed: place("Used", "consumed"),
     converted: place("Turned into units", "converted"),
     sentBack: place("Returned to suppliers", "sentBack"),
-    lost: place("Written off", "lost"),
+    lostFromStock: place("Written off from stock", "lostFromStock"),
+    lostWhileMissing: place("Written off while missing", "lostWhileMissing"),
+    lost: out
+      .quantity("Written off", ({ places, unit }) => {
+        const lost = places.lostFromStock + places.lostWhileMissing;
+        return lost > 0 ? [lost, unit] : undefined;
+      })
+      .only("json"),
   };
 });

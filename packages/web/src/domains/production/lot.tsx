@@ -1,5 +1,6 @@
-import { listBatchHistory } from "@touchmark/api";
+import { type FeedEvent, listBatchHistory } from "@touchmark/api";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { isEvent } from "@touchmark/state";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
 import { useState } from "preact/hooks";
@@ -53,7 +54,9 @@ function batchHistory(owner: Id<"acct">, lot: Id<"lot">): MergedHistory {
       const note = page.hasAllLots
         ? "It covers all lots of the batch."
         : "It covers only this lot, because the batch has too many.";
-      return { ...page, note };
+      const isFind = (event: FeedEvent["event"]) =>
+        isEvent(event, "lot.split") && page.foundLots?.includes(idToText("lot", event.part));
+      return { ...page, note, titleOf: (event) => (isFind(event) ? "Missing goods found" : undefined) };
     },
     recordOf: ({ lot: named }: Readonly<Record<string, unknown>>) =>
       named instanceof Uint8Array ? idToText("lot", toId("lot", named)) : undefined,
@@ -113,7 +116,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     ],
     main: (
       <>
-        <UnaccountedGoods stock={others} isMine={isMine} />
+        <UnaccountedGoods stock={others} pieces={page.missingPieces} isMine={isMine} />
         {outputView(tasks.showLot, page, "madeFrom")}
         <BoughtFrom page={page} />
         {outputView(tasks.showLot, page, "lotsInStock")}

@@ -1,8 +1,9 @@
 import { formatMeasurement, quantityText } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
+import { equalBytes, idToText } from "@touchmark/core";
 import type { Found } from "@touchmark/tasks";
 import {
   type HeldLot,
+  type MissingPieces,
   quantityAtHand,
   quarantineLot,
   splitLot,
@@ -45,20 +46,27 @@ function Actions({ id, record }: Found<"lot", HeldLot>) {
 
 interface UnaccountedProps {
   readonly stock: readonly Found<"lot", HeldLot>[];
+  readonly pieces: readonly MissingPieces[];
   readonly isMine: boolean;
 }
 
 /** The goods of a batch that receipts reported missing, and the ways to account for them. */
-export function UnaccountedGoods({ stock, isMine }: UnaccountedProps) {
+export function UnaccountedGoods({ stock, pieces, isMine }: UnaccountedProps) {
   const entries = stock.flatMap(({ id, record }) => {
     const { unaccounted, missingFrom, unit } = record;
     if (unaccounted === undefined || missingFrom === undefined) return [];
+    const serials = pieces.find((it) => equalBytes(it.lot, id))?.serials;
     return [
       <div key={idToText("lot", id)} class="stack-tight">
         <p>
           {quantityText(unaccounted, unit)} did not arrive.{" "}
           <a href={recordPath(idToText("ship", missingFrom))}>See the shipment</a>
         </p>
+        {serials && (
+          <p class="small">
+            Serial numbers: <bdi>{serials}</bdi>
+          </p>
+        )}
         {isMine && <Actions id={id} record={record} />}
       </div>,
     ];

@@ -36,10 +36,18 @@ export interface ChainNode {
   readonly hasMore?: boolean;
 }
 
-/** Always points the way that the goods moved. */
+/** Always points the way that the goods moved. A later return does not change `quantity`. */
 export interface Movement extends Pick<TraceEdge, "kind" | "quantity" | "unit"> {
   readonly from: string;
   readonly to: string;
+  /** What an outside partner has returned, or the sender has reversed. A member's return is a movement of its own. */
+  readonly takenBack?: number | undefined;
+}
+
+/** One row of the chain's table: a movement, or goods that have left a lot's stock without one. */
+export interface ChainRow extends Pick<Movement, "from" | "quantity" | "unit"> {
+  readonly kind: Movement["kind"] | "takenBack" | "unaccountedFor" | "writtenOff";
+  readonly to?: string;
 }
 
 export interface Delivery extends Pick<TraceEdge, "kind" | "quantity" | "unit"> {
@@ -137,17 +145,17 @@ class ChainBuilder {
   }
 
   private addEdge(goods: ChainNode, edge: TraceEdge, direction: TraceDirection): void {
-    const { kind, unit } = edge;
+    const { kind, quantity, unit } = edge;
     const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : edge.kept;
-    // A member's return is a movement of its own, but no movement leads back from an outside partner.
-    const quantity = kind === "deliveredOutside" ? (kept ?? edge.quantity) : edge.quantity;
+    const takenBack = kind === "deliveredOutside" ? quantity && quantity - (kept ?? quantity) : undefined;
     const next = edge.record === undefined ? undefined : this.nodeOf(edge.record);
     const company = this.companyOf(goods, edge, direction === "forward" ? "customer" : "supplier");
 
     const stops = [goods, next, company].flatMap((it) => it?.key ?? []);
     const path = direction === "forward" ? stops : stops.toReversed();
     for (const [at, to] of path.slice(1).entries()) {
-      this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
+      const from = must(path[at], "the previous stop");
+      this.add({ from, to, kind, quantity, unit, takenBack }, path.join());
     }
 
     // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
@@ -212,6 +220,22 @@ function gapsOf(traces: readonly Trace[]): SupplyChain["gaps"] {
   ].filter((it) => it !== false);
 }
 
+/**
+ * RC-31: a round trip has no quantity, so it gets that of the goods in which it ends. Several despatches can lead to
+ * one receipt. Only the first of them gets its quantity, so that a sum counts the goods once.
+ */
+function withReturnedQuantities(movements: readonly Movement[], nodes: SupplyChain["nodes"]) {
+  const counted = new Set<string>();
+  return movements.map((movement): Movement => {
+    if (movement.kind !== "cameBack" || counted.has(movement.to)) return movement;
+    counted.add(movement.to);
+
+    const { kind, record } = must(nodes.get(movement.to), "the end of a movement");
+    if (kind === "unit") return { ...movement, quantity: 1, unit: "pcs" };
+    return { ...movement, quantity: record?.balance?.total, unit: record?.unit };
+  });
+}
+
 async function chainOf(client: TaskClient, forward: Trace, backward?: Trace): Promise<SupplyChain> {
   const traces = backward ? [forward, backward] : [forward];
   const records = traces.flatMap((it) => [...it.nodes.values()]);
@@ -233,7 +257,7 @@ async function chainOf(client: TaskClient, forward: Trace, backward?: Trace): Pr
     origins: forward.origins,
     nodes,
     deliveries,
-    movements: [...movements.values()],
+    movements: withReturnedQuantities([...movements.values()], nodes),
     gaps: gapsOf(traces),
   };
 }
@@ -289,6 +313,21 @@ export async function readSupplyChain(
     );
   }
   return await chainOf(client, forward, await traceSources(client, roots, limit));
+}
+
+/** Each row has one quantity. Returns, missing goods and write-offs have rows of their own. */
+export function chainRowsOf(chain: SupplyChain): readonly ChainRow[] {
+  const moved = chain.movements.flatMap(({ takenBack, ...movement }): readonly ChainRow[] => {
+    const { from, to, unit } = movement;
+    if (!takenBack) return [movement];
+    return [movement, { from: to, to: from, kind: "takenBack", quantity: takenBack, unit }];
+  });
+
+  const gone = downstreamOf(chain, chain.roots).flatMap(({ key, record }): readonly ChainRow[] => [
+    { from: key, kind: "unaccountedFor", quantity: record?.balance?.unaccounted, unit: record?.unit },
+    { from: key, kind: "writtenOff", quantity: record?.balance?.lost, unit: record?.unit },
+  ]);
+  return [...moved, ...gone.filter((it) => it.quantity)];
 }
 
 /** Who has the traced goods, or products that contain them. */
