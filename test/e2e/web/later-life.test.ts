@@ -256,7 +256,7 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   for (const command of [
     `part create ${valve} --name "Ball valve" --as max`,
     `part share ${valve} --with mia --as max`,
-    `production batch create ${valve} 50 --number ${batch} --serial ${batch}-01..${batch}-50 --as max`,
+    `production batch create ${valve} 50 --number ${batch} --serials ${batch}-01..${batch}-50 --as max`,
     `purchase create ${order} --from max --line "max/${valve}=40 at 2" --as mia`,
     `purchase confirm ${order} --as max`,
     `shipment despatch ${note} --purchase ${order} --as max`,
@@ -286,7 +286,9 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   expect.soft(pdf).toMatch(/Leaks.* 30 ?pcs/);
 
   await goTo(page, "/", "max");
-  await card(page, "Your lots").getByText(/5\spcs unaccounted for/).waitFor();
+  await card(page, "Your lots")
+    .getByText(/5\spcs unaccounted for/)
+    .waitFor();
   await checkLayout(page, "home with missing goods");
   await goTo(page, `/lists/lots?q=${batch}`, "max");
   await page.getByRole("link", { name: batch, exact: true }).click();
@@ -304,7 +306,10 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   await submitForm(page, "Recall affected goods", { Reason: `${batch} leaks` });
   await page.locator("main", { hasText: /37 of 40 pieces recovered/ }).waitFor();
   expect.soft(await page.locator("main").innerText()).not.toContain("Tell your supplier");
-  await page.getByText(/\d\spcs came back/).first().waitFor();
+  await page
+    .getByText(/\d\spcs came back/)
+    .first()
+    .waitFor();
   await checkLayout(page, "supply chain with returns");
   await page.getByRole("link", { name: "Table" }).click();
   await page.getByRole("row", { name: /Unaccounted for 5\spcs/ }).waitFor();
@@ -314,7 +319,11 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   expect.soft(await textOf("Affected lots")).not.toMatch(/Supplier/i);
   expect.soft(await textOf("Affected lots")).toMatch(/39 pcs 5 pcs/);
   const whereabouts = await textOf("Where the goods are");
-  expect.soft(whereabouts).toMatch(/Total Unaccounted for In quarantine At customers Written off from stock Written off while missing/i);
+  expect
+    .soft(whereabouts)
+    .toMatch(
+      /Total Unaccounted for In quarantine At customers Written off from stock Written off while missing/i,
+    );
   expect.soft(whereabouts).toMatch(/50 pcs 5 pcs 39 pcs 3 pcs 2 pcs 1 pcs?/);
   await checkLayout(page, "recall with lost, returned and scrapped goods");
   const recall = new URL(page.url()).pathname;

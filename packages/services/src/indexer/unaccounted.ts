@@ -25,7 +25,8 @@ const LATER_OUTFLOWS = `SELECT f.quantity FROM flows f
   AND EXISTS (SELECT 1 FROM flows s WHERE s.target = ? AND s.kind = 'split'
     AND (f.height > s.height OR (f.height = s.height AND f.position > s.position)))`;
 
-const EVER_DESPATCHED = "SELECT DISTINCT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'";
+const EVER_DESPATCHED =
+  "SELECT DISTINCT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'";
 
 /** Newest first. The goods of a lot with a quarantine event were released before it, and so were at hand. */
 const OUTFLOWS = `SELECT f.kind, f.target, f.quantity,

@@ -391,7 +391,7 @@ taskStories("recalls", {
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
     await mia("shipment receive DN-1 --reason Recalled");
-    expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 0]);
+    expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 70]);
     expect(await mia("service recall show Porous")).toMatch(/Nord.* 70 of 70 pieces recovered +0pcs/);
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs +70pcs/);
   },
@@ -516,7 +516,7 @@ taskStories("recalls", {
       await story.run(`shipment receive ${reference} ${differences} --as max`);
     };
     await mia("part create COG");
-    await mia("production lot import COG 100 --number C-1 --serial C001..C100");
+    await mia("production batch create COG 100 --number C-1 --serials C001..C100");
     const client = await story.as("mia");
     const owner = await client.me();
     const rowsOf = async (kind: string) =>
@@ -580,9 +580,15 @@ taskStories("recalls", {
 
     await mia("production lot quarantine C-1 --found --quantity 4");
     expect(await totals()).toMatchObject({ left: "67pcs", despatched: "11pcs", unaccounted: "21pcs" });
-    const history = await client.api.call(listBatchHistory, { owner, lot: must(items[0]?.lots[0], "a lot"), limit: 100 });
+    const history = await client.api.call(listBatchHistory, {
+      owner,
+      lot: must(items[0]?.lots[0], "a lot"),
+      limit: 100,
+    });
     const finds = history.items.flatMap(({ event }) =>
-      isEvent(event, "lot.split") && history.foundLots?.includes(idToText("lot", event.part)) ? [event.quantity] : [],
+      isEvent(event, "lot.split") && history.foundLots?.includes(idToText("lot", event.part))
+        ? [event.quantity]
+        : [],
     );
     expect(finds).toEqual([4]);
     await mia("production lot write-off C-1 19 --missing");

@@ -311,7 +311,18 @@ export async function findList(source: DashboardSource, name: DashboardListName)
     ({ record, subject = record, party, note, quantity, status, time, isUrgent = false, unaccounted }) => {
       const row = names.find((it) => it["id"] === subject) ?? {};
       const version = row["version"] ? storedId("vers", textIn(row, "version")) : undefined;
-      return { record, name: textIn(row, "name"), version, party, note, quantity, status, time, isUrgent, unaccounted };
+      return {
+        record,
+        name: textIn(row, "name"),
+        version,
+        party,
+        note,
+        quantity,
+        status,
+        time,
+        isUrgent,
+        unaccounted,
+      };
     },
   );
   return {
