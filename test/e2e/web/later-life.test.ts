@@ -285,7 +285,7 @@ test("after a return, the purchase order, its PDF, the batch's history and the r
   expect.soft(pdf).toMatch(/Ordered Received Returned Still due .*40 ?pcs 40 ?pcs 37 ?pcs 7 ?pcs/);
   expect.soft(pdf).toMatch(/Leaks.* 30 ?pcs/);
 
-  await goTo(page, "/", "max");
+  await goTo(page, "/home", "max");
   await card(page, "Your lots")
     .getByText(/5\spcs unaccounted for/)
     .waitFor();
