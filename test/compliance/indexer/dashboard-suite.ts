@@ -204,6 +204,7 @@ export function dashboardSuite(database: NewDatabase): void {
     expect(await read("Mia", "quality", "Max")).toEqual({});
     expect(Object.keys(await read("Mia", "maker", "Otto"))).toEqual([
       "ordersDue",
+      "stock",
       "made",
       "scrapped",
       "rejected",

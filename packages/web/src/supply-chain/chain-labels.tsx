@@ -41,13 +41,15 @@ export function unaccountedText(nodes: readonly ChainNode[]): string {
   return total && `${total} unaccounted for`;
 }
 
+const UNACCOUNTED = "Unaccounted for";
+
 type Flag = readonly [label: string, tone: Tone];
 
 /** These apply only to the goods that are still in a record, and not to all that have passed through it. */
 function stockFlags({ record }: ChainNode): readonly Flag[] {
   const flags: readonly (Flag | false)[] = [
     record?.status === "QUARANTINED" && ["In quarantine", "warning"],
-    Boolean(record?.balance?.unaccounted) && ["Unaccounted for", "danger"],
+    Boolean(record?.balance?.unaccounted) && [UNACCOUNTED, "danger"],
     record?.status === "IN_TRANSIT" && ["In transit", "info"],
   ];
   return flags.filter((it) => it !== false);
@@ -70,7 +72,9 @@ export function flagsOf(nodes: readonly ChainNode[]): readonly Flag[] {
   const all = nodes.flatMap((it) => [...findingFlags(it), ...stockFlags(it)]);
   return [...new Map(all)].map(([label, tone]) => {
     const count = all.filter(([it]) => it === label).length;
-    return [count < nodes.length ? `${label} (${count})` : label, tone];
+    // The number of lots would read as the missing quantity.
+    const hasCount = count < nodes.length && label !== UNACCOUNTED;
+    return [hasCount ? `${label} (${count})` : label, tone];
   });
 }
 
