@@ -302,11 +302,13 @@ export async function findList(source: DashboardSource, name: DashboardListName)
   const list = new ListReader(source);
   const all = await LISTS[name](list);
   const first = all.slice(0, DASHBOARD_ROWS_MAX);
+
   const names = await queryEach(
     source.sql,
     NAMES,
     first.map((it) => it.subject ?? it.record),
   );
+
   const items = first.map(
     ({ record, subject = record, party, note, quantity, status, time, isUrgent = false, unaccounted }) => {
       const row = names.find((it) => it["id"] === subject) ?? {};
