@@ -1,9 +1,25 @@
 /**
- * The API that modules are written against. A module is a set of operations and timers. Each has a permanent
- * number, codec schemas for its fields, and a `run` function. See docs/guide/writing-a-module.md.
+ * The API that modules are written against. See docs/guide/writing-a-module.md.
  *
- * `run` must be a deterministic function of the state, its fields and the context. It is atomic: a refusal
- * rolls back its writes, so checks do not have to come first.
+ * A module is a set of handlers, mostly operations and timers. An operation is one step of a signed transaction. A
+ * timer is a call that a handler schedules for a later time, and has no sender. A handler reads and writes records,
+ * moves money and emits events only through its `Context`. It rejects its input with a refusal, which is a code with
+ * details. A fault is a bug in a handler, such as an exception. A node reports it as the refusal HANDLER_FAULT.
+ *
+ * The declaration around `run` is also part of the rules. Before an operation runs, the engine checks `by`, `rights`
+ * and `objects` against the signing key. That proves only that the key may act for the participant `ctx.acting`.
+ * `run` must still check that this participant may touch the records that the fields name.
+ *
+ * These must stay true:
+ *
+ * - `run` is a deterministic function of the state, its fields and the context. With a clock, randomness or a variable
+ *   that outlasts the call, nodes would compute different state roots.
+ * - A refusal rolls back the whole transaction or the timer's run, so checks do not have to precede writes. Values
+ *   from `get` are shared with the cache and must never be modified, because no rollback would undo that.
+ * - A handler lists every event that it can emit and every code that it can refuse with, including those of the
+ *   functions that it calls. Anything else is a fault. Only an operation can leave out the common codes.
+ * - The number of an operation, timer or event never changes and is never reused. Signed transactions, pending timers
+ *   and old receipts are decoded with it.
  */
 
 import {

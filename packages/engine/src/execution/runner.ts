@@ -1,4 +1,23 @@
-/** Runs one transaction: checks it, executes it, charges its quota and builds its receipt. */
+/**
+ * Runs one transaction of a block: admits it, executes its operations, charges its quota and builds its receipt.
+ * Consensus has already ordered the transaction, so it cannot be dropped. If it fails, its receipt holds a refusal.
+ *
+ * Admission is the set of checks that precede all operations, such as the validity period and the quota. The actor is
+ * the signing key together with the participant that it acts for. Work is measured in quota units. The allowance is
+ * the cost at which a transaction is stopped, and comes from its sender's quota and its company's part of the block.
+ * An essential operation that is sent alone needs only one unit of quota to start, and the quota never stops it.
+ *
+ * These must stay true:
+ *
+ * - The operations are atomic. After a refusal, none of their writes, events or timers remains.
+ * - Work is charged even if it is rolled back. A sender could otherwise occupy every node with failing transactions.
+ * - A refused transaction also leaves a replay marker, or someone could submit it again once it would succeed. The
+ *   exception is a transaction for another chain, which is neither recorded nor charged.
+ * - The order of the checks decides the code in the receipt, and the state root covers the receipts. Reordering the
+ *   checks therefore changes the ledger's rules.
+ * - The dry run that finds chip signatures for parallel verification affects no result. It has its own context and
+ *   its own count of work, and its writes are rolled back. Nodes that skip it must reach the same state.
+ */
 import {
   addNanos,
   bytesToKey,

@@ -1,6 +1,20 @@
 /**
- * L-18: the ledger version and the custom modules in force, the scheduled upgrade, and the operations that a vote
- * has withdrawn (disabled).
+ * L-18: decides which rules a block runs under. Governance writes the schedule (modules/governance/upgrades.ts), and
+ * the engine calls `versionsIn` before it executes anything in a block.
+ *
+ * The rules are a ledger version and a set of custom modules. An upgrade changes the version or one module. At most
+ * one upgrade is scheduled, with its earliest start time. A validator is ready once it has declared that it can run the
+ * upgrade. Separately, a vote can withdraw (disable) an operation, which needs no new program.
+ *
+ * An upgrade starts in the first block that meets all of these conditions:
+ *
+ * - The block's time has reached the scheduled time, and it is not a recovery block, which replaces validator keys.
+ * - Enough validators are ready, in both the current and the next validator set. That is a quorum, plus a margin for
+ *   false declarations unless the upgrade is confirmed. Suspended validators do not count as ready.
+ * - No proposal that changes the schedule has passed and is still waiting for its execution.
+ *
+ * The decision must depend only on the parent's state and on the block, and never on the program that a node has.
+ * Nodes would otherwise switch at different heights. A block runs under one set of rules from its start to its end.
  */
 
 import {

@@ -1,4 +1,28 @@
-/** Recall records: the public notice, its private source, and the marks on everything that it has reached. */
+/**
+ * Recall records: the notice, its private source, and the marks on everything that it has reached. The code that
+ * maintains them is in shared/warnings.
+ *
+ * A notice is one lasting warning, such as a recall, a certifier's block or a failed inspection. All use the type
+ * `Recall`, and differ in their `cause`. A subject is a record that a notice can apply to, and the source names the
+ * first subjects. A mark says that one notice applies to one subject. A forward link leads from a subject to a record
+ * that was made from it:
+ *
+ *   lot --> job --> unit        lot --> split or merged lot        version or machine --> job
+ *
+ * A notice spreads along those links, and its withdrawal follows them in the same way. Their number has no limit, so a
+ * timer does that work in bounded steps, from one queue of tasks for each participant. A new record copies the marks
+ * of its inputs, and an assembly shows the marks of its installed parts.
+ *
+ * These must stay true:
+ *
+ * - A notice names no lot, job, machine or unit, and participants cannot read the links. A recall would otherwise
+ *   publish its issuer's suppliers, customers and volumes.
+ * - Links are only ever added. A withdrawal could otherwise miss a record that the notice had marked.
+ * - A subject has at most one mark for each notice. Its marks fill the indexes below `open` in `recallCounts`, and
+ *   `recallMarkIndexes` is their inverse, so a client can prove that it has read them all.
+ * - A missing mark does not prove that goods are unaffected. A notice can still be spreading, or a copy pending. A
+ *   version's marks also apply to its units without a copy (`subjectsOfUnit`).
+ */
 
 import {
   Amount,

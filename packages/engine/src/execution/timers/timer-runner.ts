@@ -1,4 +1,23 @@
-/** Decides which timer is next, and runs, postpones or parks it (L-10, L-52, L-54). */
+/**
+ * Decides which timer is next, and runs, postpones or parks it (L-10, L-52, L-54). The engine asks for one step at a
+ * time, before each transaction and at the end of a block, until nothing is due or the block's timer budget is spent.
+ *
+ * A pausing timer is one with a `postpone` handler. It ends a period in which someone must respond. An outage is a gap
+ * between two blocks that exceeds `outageGap`. After an outage or a voted pause, the affected pausing timers move:
+ * each one, and the deadline in its record, is postponed by the time that was lost. A timer whose handler faults is
+ * parked. It stays in the state but leaves the queue, until a vote or an upgrade retries all parked timers.
+ *
+ * These must stay true:
+ *
+ * - Moves come first, then retries, then due timers in order of due time and id. While moves are left, transactions
+ *   are refused too. A party could otherwise lose at a deadline that was about to move.
+ * - A timer normally sees its due time as `now`, even if the budget delays it to a later block. A move or a retry sees
+ *   the latest time that the ledger has reached.
+ * - A due timer can still be waiting when a later transaction runs. An operation must therefore compare a record's
+ *   deadline with `now`, and must not assume that the timer has run.
+ * - A timer is removed before its handler runs, and a rollback does not restore it. A refusal that the timer declares
+ *   ends it for good. Only a fault parks it, so that the money in its record can still be paid out or refunded.
+ */
 import { Duration, durationBetween, must, Nanos, SECOND } from "@touchmark/core";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import type { Overlay } from "../../store/overlay.ts";

@@ -1,6 +1,25 @@
 /**
- * H-7 to H-10: deposits and withdrawals. The source chain takes the money and records the transfer. The
- * destination applies it once, before its deadline. A proof of either outcome ends the transfer at the source.
+ * H-7 to H-10: moves money between the main chain and a channel, which is a separate private chain. Both chains run
+ * this code. A deposit locks money in the channel's pool on the main chain, and mints it in the channel. A withdrawal
+ * burns money in the channel, and releases it from the pool.
+ *
+ * The chains never communicate. A relayer, which can be any participant, submits proofs of one chain's state to the
+ * other as ordinary transactions. A transfer is identified by its channel and by a sequence number of its source chain:
+ *
+ *   source       deposit or withdraw   takes the money, and records the transfer as PENDING
+ *   destination  receive               proves that record, credits the money, and records the transfer as received
+ *   source       acknowledge           proves that it was received, and ends it as DELIVERED
+ *                or refund             proves that it can no longer be received, and returns the money
+ *
+ * These must stay true:
+ *
+ * - The destination applies a transfer at most once, and only until its deadline by the destination's own time.
+ * - A refund proves two facts under one state root: the transfer is absent, and the time is past the deadline. With
+ *   the first rule, no transfer is both received and refunded, although the chains' clocks can differ.
+ * - The main chain never pays out more than the pool holds. Dishonest validators of a channel can forge withdrawals,
+ *   but can take only that channel's money.
+ * - A withdrawal is paid only at its second proof, from a later block of the channel. By then the other members have a
+ *   state that shows whose money left, which they need to claim their part of the pool if the channel closes.
  */
 import { equalBytes, Height, type Id, must, Nanos, type TupleOf, tuple } from "@touchmark/core";
 import {

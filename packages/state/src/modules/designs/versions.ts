@@ -1,7 +1,23 @@
 /**
- * Registration and maintenance of design versions (D-2, D-3, D-5). A version's content is its design file,
- * and its parents are the versions that it remixes. A version is available until it is retired. Changes to a
- * version never affect existing orders.
+ * Registration and maintenance of design versions (D-2, D-3, D-5). Orders, licences and jobs all name a version.
+ *
+ * A design has an owner and a sequence of versions. A version's content is its design file, of which the ledger has
+ * only the digest. A representation is the same content in another format. The authors receive the version's
+ * royalties, and need not include the owner. A remix is a version that derives from other versions, its parents, and
+ * owes them royalties. A version is available while it can be ordered and made, which is until it is retired. Parts
+ * are stored as versions too, but have no price and cannot be remixed, so several operations here refuse them.
+ *
+ * Registration has two steps. The designer first publishes a claim, which is a salted digest of the content's digest
+ * and its own id. More than a second later, it can reveal the content's digest and register the version.
+ *
+ * These must stay true:
+ *
+ * - A content digest is assigned only by using up a claim, and to one version at a time. Someone who sees a pending
+ *   registration could otherwise copy it. Only the winner of a contest can register the same content again.
+ * - A version's parents exist before it and never change, so a lineage has no cycle.
+ * - A new price or a retirement never affects existing orders or remixes. An order copies the payout table, and a
+ *   remix copies the minimum that each parent demands.
+ * - The owner cannot change a design while it is on offer, so that its buyer gets what it saw.
  */
 
 import {

@@ -1,4 +1,25 @@
-/** SH-1, SH-2, SH-4, SH-5: a shipment until its receipt. The goods stay the sender's, but cannot be used. */
+/**
+ * SH-1, SH-2, SH-4, SH-5: a shipment from its despatch until its receipt, which is in receipts.ts. It moves lots and
+ * units between two companies without an escrow, and can fill the lines of a purchase order.
+ *
+ * Each item is a unit or a quantity of a lot. A handover records which carrier has the shipment, and changes no unit's
+ * custodian. A logger is a device that travels with the goods and signs readings, such as temperatures. A breach is a
+ * signed reading outside the shipment's limits. It puts a warning on the goods, but they can still be received.
+ *
+ *   IN_TRANSIT, or QUARANTINED after a breach --> RECEIVED by the receiver, or TAKEN_BACK by the sender
+ *
+ * A shipment has no timer. Its deadline only decides when the sender can take it back without the receiver's consent,
+ * and it can still be received afterwards. A reversal takes back a wrong despatch, and can happen before the deadline.
+ *
+ * These must stay true:
+ *
+ * - The goods stay the sender's until the receipt, but are locked, so they cannot be used, sold or shipped again. Both
+ *   ways of ending a shipment must unlock every item, and `endedAt` ensures that only one of them happens.
+ * - A shipped quantity is always a new lot, even if it is all that its source has left. The source's record would show
+ *   the receiver what the sender has used and sold to others.
+ * - On a purchase order, the despatch adds each item to its line's quantity in transit, and the end of the shipment
+ *   subtracts it. Only accepted goods count as received, so the rest can be despatched again.
+ */
 
 import {
   binary,

@@ -1,6 +1,22 @@
 /**
- * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
- * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
+ * All writes to a unit go through this file, which `pnpm check` enforces. It keeps a unit's history and its derived
+ * data consistent with its record, whichever module makes the change.
+ *
+ * The digital thread (U-1) is that history: a hash chain over the unit's events. The record holds the latest hash
+ * (`head`) and the number of events (`seq`). With them, a reader can verify that a list of events is complete and in
+ * order. Changing a unit and adding an event are separate calls, and the caller normally makes both.
+ *
+ * These must stay true:
+ *
+ * - Every event of a unit's history is emitted with `emitUnitEvent`, which hashes and stores it in receipt order. An
+ *   event that is emitted with `ctx.emit` is missing from the passport.
+ * - Only `emitUnitEvent` advances `head` and `seq`. Callers pass `changeUnit` the changed fields and never a whole
+ *   record, because an earlier copy would undo what has happened since it was read.
+ * - An assembly lists the problems of its parts at any depth, such as a theft or a broken seal. A change in a part is
+ *   passed up at once, because the reader of the assembly's passport may not be allowed to read the part.
+ * - Each new or changed unit is reported to the engine, which derives the effects on goods from that (I-32). Staff
+ *   could otherwise give a unit away without an approval.
+ * - A unit's owner and custodian cannot close their accounts until it is passed on, installed, retired or scrapped.
  */
 import type { Fields, Id, TupleOf } from "@touchmark/core";
 import {

@@ -1,6 +1,24 @@
 /**
- * The quota of licences. A job or order reserves quota first and later uses or releases it, so two jobs never
- * consume the same licensed unit. Reservations outlive the licence.
+ * The quota of licences: how many units of a version the licence's grantee may still make. It has nothing to do with
+ * the quota that limits a sender's transactions.
+ *
+ * Quota is first reserved, when a maker commits to units, and later used or released. A firm offer, an order or a job
+ * holds each reservation. When a job opens for an order, it takes its quota over from the order, and the licence's
+ * counters do not change.
+ *
+ *   unreserved --reserveQuota--> reserved --useQuota--> used
+ *   unreserved <--releaseQuota---+
+ *
+ * Two allowances are separate from the quota. Test jobs draw on `testLeft`. Scrap draws on `scrapLeft`, and beyond
+ * that on unreserved quota or, in a test job, on `testLeft`.
+ *
+ * These must stay true:
+ *
+ * - used + reserved ≤ quota, so two jobs never consume the same licensed unit.
+ * - The licence stores only the total of its reservations. Each holder must remember its own part, and use or release
+ *   it exactly once. A missed release locks quota for good, and a double release frees another holder's quota.
+ * - Reservations outlive the licence: using and releasing quota ignore its status. A licensor could otherwise revoke
+ *   it and make a maker default on an order. After a design's sale, `recordProduction` applies a stricter rule (D-10).
  */
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, check, type RefusalCode, refuse } from "@touchmark/engine";

@@ -1,8 +1,24 @@
 /**
- * The royalty split (D-4). A version can be a remix of parent versions. Each parent earns a share of its
- * income, and can demand a minimum amount per unit. When a version is priced, its price is divided among the
- * version and its ancestors and stored as a per-unit payout table. Payments only multiply that table, so no
- * rounding between versions occurs later.
+ * The royalty split (D-4): how the price of one unit of a design version reaches its authors and those of its ancestors.
+ *
+ * A version can be a remix of parent versions. Its lineage is the version and all its ancestors. Each parent earns a
+ * share of its child's income, in basis points (bps), but at least its minimum amount per unit (`minIn`). The parent
+ * then pays its own parents in the same way. For example, B costs 100 and gives 20% to its parent A:
+ *
+ *   A's minimum is 15:  A gets 20, B keeps 80
+ *   A's minimum is 30:  A gets 30, B keeps 70
+ *
+ * The split has two stages. When a version is priced, its price is divided over the lineage and stored as a payout
+ * table, with one amount per unit for each version. When units are paid for, each amount is multiplied by their number
+ * and divided among that version's authors. The money comes from a hold that the caller has funded.
+ *
+ * These must stay true:
+ *
+ * - A table adds up to exactly the price. Callers size their holds from that sum.
+ * - Payments only multiply the table, so no rounding between versions occurs later. An order or job keeps its own copy
+ *   of the table, but the authors and the status of each version are read at the time of the payment.
+ * - A contested version's royalties go to a hold instead of its authors, so that the ruling can still decide who gets
+ *   them. The other versions in the table are paid as usual.
  */
 
 import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";

@@ -1,4 +1,23 @@
-/** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
+/**
+ * The changes to lots that several modules make: creation, splitting, change of owner and reservations.
+ *
+ * A lot is a quantity of one material, or of one production batch, with one owner. To sell, ship or quarantine a part
+ * of it, that part is split off into a new lot, which names the old one as its parent. A lot with nothing left is
+ * EXHAUSTED, but stays in the state, because recalls and passports lead through it. In a serialised batch, each piece
+ * has a position, and a lot lists the positions that it still has. A mark is a warning on a lot, such as a recall.
+ *
+ * These must stay true:
+ *
+ * - registered = left + consumed + moved + lost + reversed (B-1). Goods leave a lot by moving from `left` to one of
+ *   the other counters, so no step creates material or loses track of it.
+ * - reserved ≤ left, and only unreserved goods can be taken out. A lot stores just the total of its reservations, so
+ *   each job must remember its own part, and consume or release it.
+ * - A split is linked to its parent, and inherits its marks. An owner could otherwise remove a recall by splitting.
+ * - A batch's first lot never changes owner (BA-1). Its id is also the batch's id, and would show the supplier in a
+ *   customer's passport. Callers must split the goods off first.
+ * - A lot with goods left counts towards its owner's limit of open objects. Creating, emptying and transferring a lot
+ *   must each update that count.
+ */
 
 import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";
 import {

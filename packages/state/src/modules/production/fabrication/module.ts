@@ -1,6 +1,24 @@
 /**
- * The life cycle of a job (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
- * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
+ * The life cycle of a job (J-1, J-6), which records which machine made which goods, and from which material. The
+ * package's README has the diagram. Output is recorded in output.ts, and a job ends in shared/jobs/transitions.ts.
+ *
+ * A job has one of three purposes, which decides how its royalties are paid:
+ *
+ * - For an order, the buyer's escrow pays them at settlement. Until then, the units cannot be sold.
+ * - For stock, the maker funds a hold when the job opens. It pays them as the goods are made.
+ * - A test pays none, and its units are scrapped when the job ends.
+ *
+ * The maker opens and ends a job. Only the machine's own key can report the start and the process steps, so they are
+ * the machine's statement. A job that the maker declares without a machine is complete at once, and has neither.
+ *
+ * These must stay true:
+ *
+ * - Opening a job reserves its material, its licence quota and, for stock, its royalties, so that no other job can use
+ *   them. It also fixes the royalties and the kit fee, so a later price change does not affect it.
+ * - An open job has one timer, at `dueBy`, and every way of ending it goes through `endJob`. That releases the unused
+ *   reservations, which an abandoned job would otherwise keep for ever.
+ * - A job is linked to its lots, its version and its machine when it opens. A recall of any of them reaches the job's
+ *   output only through those links.
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";

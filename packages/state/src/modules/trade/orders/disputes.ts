@@ -1,4 +1,25 @@
-/** A-7: a party asks an arbiter to replace an order's pending outcome. */
+/**
+ * A-7: a party asks an arbiter to replace an order's pending outcome, which is the one that applies if nobody objects.
+ * The buyer, the maker or the financier of an advance can do so once the order has shipped or is overdue.
+ *
+ * The named arbiter is the one in the order's terms. If it does not rule in time, the ledger draws a backup. The named
+ * arbiter is its own backup if no other is eligible. Each has one `rulingTerm`, and the order's timer moves the case on:
+ *
+ *   DISPUTED, named arbiter --no ruling--> DISPUTED, backup --no ruling--> SETTLED for the received units
+ *   DISPUTED --order.rule--> RULED --settlementDelay--> SETTLED as ruled
+ *
+ * The backup's term is extended, up to a limit, if it is no longer allowed to rule. Buyer and maker can agree on their
+ * own settlement at any point, even after a ruling.
+ *
+ * These must stay true:
+ *
+ * - A dispute always ends, even if no arbiter acts. The escrow would otherwise stay locked.
+ * - Opening a dispute takes no money, because both sides prepaid the arbiter's fee. An empty or frozen account can
+ *   therefore still dispute.
+ * - Only the current arbiter can rule, and only once. A ruling moves no money until the order settles.
+ * - Units can change hands while the arbiter decides. The ruling is then adapted instead of refused, or a party could
+ *   block it until the term ends.
+ */
 
 import { bytesToKey, digestSchema, equalBytes, type Id, must, trailing } from "@touchmark/core";
 import {

@@ -1,4 +1,24 @@
-/** A-6, A-9: the possible outcomes of an order, and their amounts. These functions read only the order's record. */
+/**
+ * A-6, A-9: the possible outcomes of an order, and their amounts. settlement.ts then moves the money and the units.
+ *
+ * An outcome says which units are void, which means that the buyer does not pay for them. It also divides the maker's
+ * earnings, the bond and the arbiter's fee. Every outcome has the type `Ruling`, even if no arbiter is involved:
+ *
+ * - The pending outcome applies after a notice, which is the period in which the parties can still dispute it.
+ * - Buyer and maker can agree on another outcome, or an arbiter can rule.
+ * - If a dispute ends without a ruling, the buyer pays only for the units that it has received, with no late penalty.
+ *
+ * A unit is tendered once it is handed or offered to the buyer, and received once the buyer has accepted it. It loses
+ * both states if it returns to the maker. The pending outcome pays for tendered units too, so that a buyer cannot
+ * avoid paying by ignoring a delivery. Each unit's late penalty depends on the time of its own tender.
+ *
+ * These must stay true:
+ *
+ * - These functions read only the order's record. Clients call them to show what will happen, and must get the amounts
+ *   that the ledger will pay.
+ * - The fund's share, the royalties and the kit fee are due in full for every unit that is not void. A late penalty or
+ *   the buyer's share (`buyerBps`) comes out of the maker's pay, so the parties cannot agree to cut a designer's income.
+ */
 
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
 import { BPS, bpsOf } from "@touchmark/engine";
