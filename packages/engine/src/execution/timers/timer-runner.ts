@@ -10,7 +10,7 @@
  * These must stay true:
  *
  * - Moves come first, then retries, then due timers in order of due time and id. While moves are left, transactions
- *   are refused too. A party could otherwise lose at a deadline that was about to move.
+ *   are refused. A party could otherwise lose at a deadline that was about to move.
  * - A timer normally sees its due time as `now`, even if the budget delays it to a later block. A move or a retry sees
  *   the latest time that the ledger has reached.
  * - A due timer can still be waiting when a later transaction runs. An operation must therefore compare a record's

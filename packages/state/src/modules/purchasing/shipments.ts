@@ -1,6 +1,6 @@
 /**
  * SH-1, SH-2, SH-4, SH-5: a shipment from its despatch until its receipt, which is in receipts.ts. It moves lots and
- * units between two companies without an escrow, and can fill the lines of a purchase order.
+ * units between two participants without an escrow, and can fill the lines of a purchase order.
  *
  * Each item is a unit or a quantity of a lot. A handover records which carrier has the shipment, and changes no unit's
  * custodian. A logger is a device that travels with the goods and signs readings, such as temperatures. A breach is a

@@ -1,5 +1,5 @@
 /**
- * The royalty split (D-4): how the price of one unit of a design version reaches its authors and those of its ancestors.
+ * The royalty split (D-4): how the price of one unit of a version reaches its authors and those of its ancestors.
  *
  * A version can be a remix of parent versions. Its lineage is the version and all its ancestors. Each parent earns a
  * share of its child's income, in basis points (bps), but at least its minimum amount per unit (`minIn`). The parent

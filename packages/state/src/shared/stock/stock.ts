@@ -9,14 +9,14 @@
  * These must stay true:
  *
  * - registered = left + consumed + moved + lost + reversed (B-1). Goods leave a lot by moving from `left` to one of
- *   the other counters, so no step creates material or loses track of it.
+ *   the other counters, so the lot accounts for everything that it has ever had.
  * - reserved ≤ left, and only unreserved goods can be taken out. A lot stores just the total of its reservations, so
  *   each job must remember its own part, and consume or release it.
  * - A split is linked to its parent, and inherits its marks. An owner could otherwise remove a recall by splitting.
  * - A batch's first lot never changes owner (BA-1). Its id is also the batch's id, and would show the supplier in a
  *   customer's passport. Callers must split the goods off first.
- * - A lot with goods left counts towards its owner's limit of open objects. Creating, emptying and transferring a lot
- *   must each update that count.
+ * - A lot with goods left counts towards its owner's limit of open objects, unless it is withdrawn. Creating,
+ *   emptying and transferring a lot must each update that count.
  */
 
 import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";

@@ -8,7 +8,7 @@
  * - For stock, the maker funds a hold when the job opens. It pays them as the goods are made.
  * - A test pays none, and its units are scrapped when the job ends.
  *
- * The maker opens and ends a job. Only the machine's own key can report the start and the process steps, so they are
+ * The maker opens the job. Only the machine's own key can report the start and the process steps, so they are
  * the machine's statement. A job that the maker declares without a machine is complete at once, and has neither.
  *
  * These must stay true:
@@ -17,8 +17,8 @@
  *   them. It also fixes the royalties and the kit fee, so a later price change does not affect it.
  * - An open job has one timer, at `dueBy`, and every way of ending it goes through `endJob`. That releases the unused
  *   reservations, which an abandoned job would otherwise keep for ever.
- * - A job is linked to its lots, its version and its machine when it opens. A recall of any of them reaches the job's
- *   output only through those links.
+ * - A job is linked to its lots, its version and its machine when it opens. Without those links, a recall of a lot
+ *   or a machine would not reach the job's output.
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";

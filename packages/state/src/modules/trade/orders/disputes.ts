@@ -3,7 +3,7 @@
  * The buyer, the maker or the financier of an advance can do so once the order has shipped or is overdue.
  *
  * The named arbiter is the one in the order's terms. If it does not rule in time, the ledger draws a backup. The named
- * arbiter is its own backup if no other is eligible. Each has one `rulingTerm`, and the order's timer moves the case on:
+ * arbiter is its own backup if no other is eligible. Each has one `rulingTerm`, which the order's timer ends:
  *
  *   DISPUTED, named arbiter --no ruling--> DISPUTED, backup --no ruling--> SETTLED for the received units
  *   DISPUTED --order.rule--> RULED --settlementDelay--> SETTLED as ruled

@@ -17,7 +17,7 @@
  * - These functions read only the order's record. Clients call them to show what will happen, and must get the amounts
  *   that the ledger will pay.
  * - The fund's share, the royalties and the kit fee are due in full for every unit that is not void. A late penalty or
- *   the buyer's share (`buyerBps`) comes out of the maker's pay, so the parties cannot agree to cut a designer's income.
+ *   the buyer's share (`buyerBps`) comes out of the maker's pay, and never out of a designer's royalty.
  */
 
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
