@@ -12,8 +12,8 @@
  *
  * These must stay true:
  *
- * - A content digest is assigned only by using up a claim, and to one version at a time. Someone who sees a pending
- *   registration could otherwise copy it. Only the winner of a contest can register the same content again.
+ * - A digest enters `contentDigests` only by using up a claim, or someone who sees a pending registration could copy
+ *   it. Only the winner of a contest can register the same content again.
  * - A version's parents exist before it and never change, so a lineage has no cycle.
  * - A new price or a retirement never affects existing orders or remixes. An order copies the payout table, and a
  *   remix copies the minimum that each parent demands.
