@@ -1,7 +1,24 @@
 /**
- * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), so it needs no key and
- * no trust in the node. Only a unit with an unpaid royalty needs more. See
- * docs/spec/manufacturing/authenticity.md.
+ * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), which is the public part of a
+ * unit's records, with proofs. It therefore needs no key and no trust in the node. Only a unit with an unpaid royalty
+ * needs more. See docs/spec/manufacturing/authenticity.md.
+ *
+ * The subject is a unit, one of its seals, a piece or a batch. The check collects reasons, each of which is one finding
+ * against the subject. The result is that of the most serious reason, and "genuine" means that there is none. A piece
+ * or a batch has no seal, so its best result is "unverified".
+ *
+ * "Genuine" describes the records, and anyone can copy an id onto a fake. Presence is the separate claim that the item
+ * in hand is the recorded one. It needs a challenge: the caller's own scan of the unit's identifying seal, which the
+ * ledger has accepted. This file takes the challenge as given, so the caller must have proven it.
+ *
+ * These rules must hold:
+ *
+ * - A check that ends early must leave a reason, because no reason means "genuine". So a failed or invalid read, a
+ *   missing record and the limit on reads each add one.
+ * - Earlier reasons remain after such a failure. A node cannot turn a proven clone into "unverified" by failing later.
+ * - After a challenge, records must be no older than its block. A challenge that reveals a clone also succeeds, and
+ *   only the later state shows the difference.
+ * - The ledger version is read last. This client could misread the records of a later version as sound.
  */
 import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import type { Proven, Viewer } from "@touchmark/light";

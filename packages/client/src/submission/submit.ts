@@ -1,10 +1,24 @@
 /**
- * N-83: submits a transaction until its outcome is known. After any failure, the same signed bytes are sent to
- * the next node, so a retry can never execute twice. Another f nodes get copies at the same time, so that no
- * node can hold the transaction back and send its own first.
+ * N-83: submits a signed transaction until its outcome is known. After any failure, the same signed bytes are sent to
+ * the next node, so a retry can never execute twice. This file never signs. `submit-once.ts` decides when to sign
+ * again.
  *
- * N-154: a node that has seen the bytes can pass them on, whatever it responds. With a trust point, the submitter
- * therefore reports only outcomes that are proven, and rejections that it can check by itself.
+ * One node at a time is asked for the outcome. Up to f other nodes get copies at the same time, where f is the number
+ * of faulty validators that the chain tolerates. If the client knows the nodes of f + 1 operators, no node can then
+ * hold the transaction back and send its own first.
+ *
+ * N-154: a node that has seen the bytes can pass them on, whatever it responds. Its error is therefore only a claim.
+ * With a trust point, the submitter reports a final outcome only in these cases:
+ *
+ *   ok, failed   A proven receipt.
+ *   expired      A proven receipt, or a proof that no block in the period of validity has the transaction.
+ *   rejected     A defect that the client finds in the bytes itself, such as a wrong signature.
+ *
+ * Without a trust point, it returns the node's claim with `isVerified` false, as it always does for "received".
+ *
+ * A denial is a response that a retry is unlikely to change. If all nodes deny the transaction in a row, or time runs
+ * out, the submitter throws OUTCOME_PENDING. After that or any other error, the transaction may still execute. A caller
+ * that signed the same operations again could then pay twice, so it must do so only if `isSafeToSignAgain` holds.
  */
 
 import { type TransactionStatus, VERSION_REJECTIONS } from "@touchmark/api";

@@ -1,4 +1,22 @@
-/** One named piece of the result of a read or a task. It selects from the loaded data, and every user interface renders it. */
+/**
+ * An output is one named piece of the result of a read or a task. It is declared once, and selects from data that has
+ * already been loaded. Each medium renders it: terminal text, CSV, JSON or a web page. `output-kinds.ts` has the kinds
+ * of output, such as money and tables.
+ *
+ * An output has two forms:
+ *
+ * - Its JSON, with a schema, is for programs. The output's name is the property's name, so renaming an output changes
+ *   the CLI's JSON and the HTTP API. `json` and `schema` must agree, because clients are generated from the schema.
+ * - Its part is for text, CSV and pages. A part is a value, which fits in one cell, or a section, such as a table or a
+ *   list of warnings. The columns of a table are outputs too, which select a value from each row.
+ *
+ * A part describes what to show without formatting it. For example, it has an amount and a currency, or a participant's
+ * id. A page can then make a link, and a terminal can look up the name. Selecting is synchronous, so only this later
+ * rendering can read from the ledger.
+ *
+ * Modifiers such as `when`, `otherwise` and `note` never change the JSON, so `when` does not keep a value from
+ * programs. Only `only` removes an output from JSON. The columns of a CSV file must not depend on its rows.
+ */
 import { type JsonSchema, pascalCase } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
 import { type CurrencyFormat, shownJson } from "@touchmark/client/text";

@@ -1,6 +1,23 @@
 /**
- * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
- * the buttons in the web app, and the choices in the inbox.
+ * A task is one action of a user, such as placing an order, and is declared once with `task({...})`. The declaration
+ * yields the SDK function, the command with its help and completion, the form and the buttons in the web app, and the
+ * choices in the inbox. The value that `task` returns is both the SDK function and the declaration's properties.
+ *
+ * A call passes through these parts of the declaration:
+ *
+ *   input     The fields, which turn a user's text into typed values. An SDK caller passes values itself.
+ *   execute   Reads the ledger and submits the steps. A step is one transaction. It returns the result.
+ *   report    Turns the result into a message, and suggests the next tasks.
+ *   output    Selects the values to show with that message, such as new ids.
+ *
+ * The SDK function returns the result of `execute`. User interfaces call `performTask`, which also runs the last two.
+ *
+ * The task's name and input identify a request. If a request is repeated after an interruption, `execute` runs again
+ * from its start, and each step that has already executed returns its receipt (see `runtime/run.ts`). So `execute` must
+ * sign only through its `run`, or a repeat could pay twice. It must check a step's preconditions inside the function
+ * that builds the step. Outside it, a repeat would fail a check that the step's own effect has made false.
+ *
+ * Every declared task also gets the check for recalled, failed and expired goods in `records/used-goods.ts`.
  */
 import { must } from "@touchmark/core";
 import { guardGoods } from "../records/used-goods.ts";

@@ -1,4 +1,22 @@
-/** Starts a form from its record, and finds what the user has changed. */
+/**
+ * Starts a form from its record, and finds what the user has changed. This applies to a task that declares `initial`,
+ * such as one that edits a record. Commands and the SDK do not use it.
+ *
+ * The initial values are the record's contents as text, and the entries are what the form holds now. The two interfaces
+ * disagree about an empty optional field. A task takes it to mean "keep the record's value". A user who empties a
+ * filled field means "remove it". This file translates from the form to the task:
+ *
+ *   unchanged   The field is left out, unless it is required.
+ *   changed     The field is sent.
+ *   emptied     In an edit, this is an error, because the task would silently keep the value.
+ *
+ * Unchanged text is left out because it can be rounded or out of date. Sending it could alter an exact value, or undo a
+ * change that someone made after the form was opened. In an edit, the optional cells of a row follow the same rules.
+ *
+ * There are three exceptions, in which leaving a field out would change its meaning. Fields that the task replaces
+ * `together` are sent all or not at all, and can usually be emptied. Currencies and `alwaysSent` fields are always
+ * sent. Amounts are sent if the currency or another of the `priceTerms` has changed.
+ */
 import { InputError } from "@touchmark/client";
 import { declarationOf } from "../declarations/task.ts";
 import type { TaskClient } from "../runtime/client.ts";

@@ -1,4 +1,21 @@
-/** The words come from the operations and from proven records, never from a form, a requester or a node's index. */
+/**
+ * Puts operations into the words that a person reads before signing them. An approver has only this text and the lines
+ * that `describeApproval` adds to decide a staff member's request. Dry runs and the web app's review use it too.
+ *
+ * There are two kinds of summary. A task writes its own, from its input. The summaries here are derived from the
+ * operations, so they need no task: each has a title, lines for the fields, and warnings. `completeSummaries` combines
+ * the two, by adding the operations whose quantities a task's own summary leaves out.
+ *
+ * The person who wrote the operations, and the node, may both want to mislead the reader. So these rules must hold:
+ *
+ * - Names, units and currencies come from the operations and from proven records, never from a form or a node's index.
+ *   Some text is still another party's choice, such as a reference or a batch number in a packing list.
+ * - Titles, values and warnings pass through `printable`, and free text in a title is quoted unless it is one word.
+ *   Otherwise that text could imitate another line, or the words around it.
+ * - A record that is private or missing does not make the description fail, because an approver must still be able to
+ *   reject the request. Its name becomes a short id, and a quantity or amount that depends on it adds a warning.
+ * - Where an absent field removes something, such as a price, it must be in `DECISIVE_FIELDS` to be shown at all.
+ */
 
 import { operationPurpose, printable } from "@touchmark/client/text";
 import { must, Quantity, type Shape } from "@touchmark/core";

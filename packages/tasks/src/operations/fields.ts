@@ -1,4 +1,24 @@
-/** Writes the fields of any operation from its schema, with names, units and money. */
+/**
+ * Writes the fields of any operation as labelled lines, for the summaries in `describe.ts`. It walks the operation's
+ * schema, so a new operation, or one of a custom module, is shown without code of its own.
+ *
+ * A shape is the schema's description of one value. A scope is an object of the operation with its shapes, linked to
+ * the object that contains it. A number means nothing alone: 2500 can be 25.00 EUR or 2.5 g. `scope.ts` finds its
+ * currency or unit in the enclosing scopes, or in the proven records that they name. If that fails for a quantity or an
+ * amount, the text says that it is unknown, and `hasGaps` makes the summary warn of it.
+ *
+ * Fields of the operation and of its `SECTIONS` each get a line, as does each object in a list. Anything deeper is
+ * inline, which means that it is joined into its parent's line. A quantity and the fields that name its goods become
+ * one phrase, such as "2.5 kg of BRASS, batch H1".
+ *
+ * A shape does not say everything, so the tables below classify fields by name, across all operations. Check them when
+ * you add a field. Approvers sign what these lines show, and these values are hidden from them:
+ *
+ * - Always: absent and empty values, and a currency or unit that is shown with its number.
+ * - Unless `isComplete` is set: most digests, `TECHNICAL` fields, a zero outside `SHOWN_IF_ZERO`, and an inline false.
+ *
+ * A field that decides who gets money, goods or access must not be hidden by one of these rules.
+ */
 
 import { formatShare } from "@touchmark/client/files";
 import {

@@ -1,3 +1,22 @@
+/**
+ * The inbox lists what a participant has to do next, across all domains. A node derives it from its index, and this
+ * file adds what only the client can know.
+ *
+ * An item is an action on one record, such as deciding a request for approval. It can have a deadline, and says what
+ * happens otherwise. A task offers itself for an action by listing it in its `inbox`. Items belong to groups, and each
+ * group has its own pages, so that a long group cannot push the others off the first page. `readInbox` reads one page
+ * for a person. A program that must reach every item uses `InboxPoller`.
+ *
+ * The client keeps only the work of a staff member's roles, and describes each request for approval from its proven
+ * record. For a registrar, it adds the applications on the registrar's own server, which are not on the ledger.
+ *
+ * Items have no proof, so a node can omit or invent them. An item only points to a record, and the task that acts on it
+ * must read that record itself. The filter by role is not access control. A role that no action names sees all items.
+ *
+ * A missing item means that there is nothing to do only if `isComplete` is true. A source that fails must therefore
+ * throw or clear that flag, and never just return fewer items.
+ */
+
 import {
   getInbox,
   INBOX_ACTIONS,

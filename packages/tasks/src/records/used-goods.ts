@@ -1,4 +1,21 @@
-/** The goods that operations send or consume, their warnings, and the acknowledgement that those need. */
+/**
+ * Makes a user acknowledge the warnings on goods before a step sends or consumes them. `task()` installs this check for
+ * every step of every task. It works from the step's operations, so a task cannot forget it. However, a new operation
+ * that sends or consumes goods is checked only once `usedGoods` lists it.
+ *
+ * Used goods are the lots and units that an operation sends or consumes, also inside a request for approval. Returns to
+ * a supplier and write-offs do not count, because they are how a company gets rid of bad goods. A warning is either a
+ * past best-before date or a mark, which is the ledger's note of a recall, a failed inspection or a similar problem.
+ *
+ * A warning is acknowledged in one of two ways. The caller sets the task's field `acknowledgeWarnings`, or the host has
+ * declared that it asks the user separately. Otherwise the step fails before it is signed. A failure that has been
+ * resolved is shown, but needs no acknowledgement. This check is the client's own: acknowledging a warning does not
+ * make the ledger accept goods that it refuses, such as blocked ones.
+ *
+ * A node must not be able to make marked or expired goods look clean. Dates and the existence of a mark are therefore
+ * read with proofs, and only the reasons for a mark come from the node's index. If the node denies a read, that is
+ * itself a warning that needs an acknowledgement.
+ */
 
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { formatDate, printable, shortId } from "@touchmark/client/text";

@@ -1,4 +1,26 @@
-/** Everything that a task needs to act for one participant. */
+/**
+ * `TaskClient` is everything that a task needs to act for one participant on one chain. The host is the program that
+ * creates it, such as the CLI, the web app or a server. Tasks never prompt or print by themselves: the host supplies
+ * those actions as hooks in `TaskClientOptions`.
+ *
+ * `get`, `getMany` and `require` verify a proof, and never return state from before the client's last successful step.
+ * A task therefore sees its own writes. Only an absence can lack a proof: see `get`. Lists and searches through `api`
+ * have no proof, so a task must read a record that it finds there with a proof before it relies on it.
+ *
+ * A step is one transaction of a task. Unless the run has already stored it (see `run.ts`), it takes this path:
+ *
+ *   build     The task checks its preconditions, queues its summaries and returns the operations.
+ *   preview   The ledger's rules run on proven state. A refusal ends the step before the summaries are shown.
+ *   confirm   The user accepts each summary, which states what the step does and costs.
+ *   review    The host sees the operations, and may choose another key, such as a session's.
+ *   sign      Deadlines can be computed again first, because the user may have taken minutes to answer.
+ *   submit    The signed bytes are stored, and then sent until their outcome is proven.
+ *
+ * Without a preview, summaries are shown during the build. A dry run stops after the preview.
+ *
+ * Some refusals, such as a full block, make the step start again. Every such retry must go through `submitOnce`, which
+ * signs new bytes only if the stored ones provably never execute. Any other way to sign could execute the step twice.
+ */
 
 import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
 import {

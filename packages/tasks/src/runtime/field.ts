@@ -1,4 +1,23 @@
-/** One input of a task. A field parses, resolves, validates and displays its value for every user interface. */
+/**
+ * A field is one input of a task or a read. It is declared once, and commands, forms and the HTTP API all derive their
+ * input from it. This file has the model. `fields/` has the kinds of field, and `input.ts` evaluates them.
+ *
+ * An entry is what a user supplies: text or a file. A value is what the task receives, such as an id or an amount in
+ * minor units. An SDK caller passes values, so `parse` does not run for them.
+ *
+ *   entries --parse--> value --prepare--> value for the task --display--> text in the report
+ *                                                            --identify--> part of the run's id
+ *
+ * A field has a kind and options. The kind has the functions above and a control, which tells a user interface what to
+ * ask for. A form can replace the control with a richer editor, such as a table of rows, but still produces entries for
+ * the same `parse`. The options have the label, the default and the field's place in a command or form.
+ *
+ * Fields are immutable, because tasks share them. Each modifier, such as `optional`, returns a copy.
+ *
+ * The same entries must identify the same request when a user repeats an interrupted task. If they did not, the repeat
+ * would start a new run, and could pay twice. So the result of `identify` must not depend on the time, and a kind that
+ * resolves a name whose meaning can change must do so through `FieldContext.lookUp`.
+ */
 import { InputError } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";

@@ -1,4 +1,23 @@
-/** Runs the ledger's own handlers on proven state before a transaction is signed (ADR 102). */
+/**
+ * Predicts the result of a transaction before it is signed, by running the ledger's own handlers on proven state (ADR
+ * 102). A task therefore need not repeat the ledger's rules to report a refusal early.
+ *
+ * Handlers read state synchronously, and the client has none. So the preview runs them on the entries that it has,
+ * notes which others they asked for, fetches those with proofs, and runs them again. A needed key is one that the
+ * handlers certainly read. A guess is one that they may read, and is fetched in the same request to save a round trip.
+ * If the node denies a request, the cause may be a guess, so only guesses that every account may read remain.
+ *
+ * The result is "ok", "refused" or "unknown". Only "refused" can stop a step, and the ledger then never sees it. A
+ * false refusal would thus block a valid request, while a false "ok" costs only a failed transaction. So a refusal
+ * counts only if all of this holds:
+ *
+ * - The handlers read no entry that had not been fetched.
+ * - All the entries that they read are from one height.
+ * - A second preview, after a short delay, also refuses.
+ *
+ * The result is "unknown" if a needed entry cannot be read, or after too many requests. "ok" is no guarantee, because
+ * the state can change before the transaction executes.
+ */
 
 import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
 import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@touchmark/client";

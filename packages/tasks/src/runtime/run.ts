@@ -1,4 +1,25 @@
-/** One execution of a task, which can be resumed. */
+/**
+ * Lets a task with several transactions resume after a crash, without executing any of them twice.
+ *
+ * A request is a task's name and input, for one key on one chain. An attempt is one call that performs the request, and
+ * has one `Run` object. The run is what all attempts share: the entries that are stored under an id derived from the
+ * request, or from its idempotency key. An entry is either a step, which is one signed transaction, or a remembered
+ * value, such as a salt. Every attempt executes the task from its start, and finds the entries by name.
+ *
+ * These rules must hold, also for concurrent attempts in other processes:
+ *
+ * - A step is stored before it is sent, and is signed again only after its transaction has provably failed. It
+ *   therefore executes at most once in a run.
+ * - A step's name must mean the same work in every attempt. If a task divides a list into steps, it must remember the
+ *   list or name each step after its contents. Otherwise a stored step would be mistaken for different work.
+ * - A run that may have changed the ledger is kept after an error, unless the task has ended it explicitly. A finished
+ *   run is deleted, so the same request then counts as a new one. With an idempotency key it is kept.
+ * - A step is stored only while the values and executed steps that this attempt relies on are still stored. If another
+ *   attempt deletes the run after this one has used such an entry, this one fails instead of repeating the remaining
+ *   steps.
+ *
+ * Only the store connects two attempts. A repeat on another device, with another store, is a new request.
+ */
 
 import {
   InputError,
@@ -79,11 +100,6 @@ export function storageName(value: unknown): string {
   return jsonDigest(value).slice(0, NAME_DIGITS);
 }
 
-/**
- * Stores each signed step and each remembered value of a task under the run's id. Another attempt at the same request
- * finds them, and sends the stored transaction instead of signing a new one. A step is signed again only after its
- * transaction has provably failed, so it executes at most once, even with concurrent attempts.
- */
 export class Run {
   /** The same for every attempt at the same request. */
   readonly id: string;

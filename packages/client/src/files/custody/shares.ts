@@ -1,4 +1,24 @@
-/** N-192 to N-194: splits a file key among custodians, and carries the shares to a reader. */
+/**
+ * N-192 to N-194: the cryptography that carries the key of an encrypted file from its owner to a reader. Clients and
+ * custodians both use it. It does no IO, and does not decide who may read a file.
+ *
+ * The file key travels in three forms:
+ *
+ *   shares         Shamir shares on the ledger, each encrypted to one custodian. A threshold of them gives the key.
+ *   owner copy     The whole key on the ledger, encrypted to an owner.
+ *   released key   The whole key, encrypted to one reader of a file that has no custodians.
+ *
+ * For a request, each custodian decrypts its share, and encrypts it to the request's recipient key. Untrusted nodes
+ * relay these responses. A threshold of custodians can also decrypt the file without any request.
+ *
+ * Every form is tied to the file's binding, which is the chain, the registrant and the digest of the ciphertext.
+ * Decryption must check it. Otherwise an attacker could copy a victim's shares into a record of its own, request that
+ * file, and have the custodians release the victim's key.
+ *
+ * A response has two separate checks. Its tag shows that the custodian sent it, so a relay can withhold a response but
+ * cannot make a custodian look faulty. The share's digest in the record shows that it is the share that the owner made.
+ * Neither shows that the owner split the right key. Only decrypting the file does.
+ */
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";

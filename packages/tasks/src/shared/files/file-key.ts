@@ -1,4 +1,25 @@
-/** F-5, F-7: requests the key of an encrypted file, and recovers it from the custodians' shares. */
+/**
+ * F-5, F-7: how a reader gets the key of an encrypted file. `store-file.ts` has put that key on the ledger, as
+ * encrypted shares for the custodians and as a whole copy for the owner. There are three ways to it:
+ *
+ * - The owner can open its own copy, which needs no transaction. It still works if the custodians fail.
+ * - A reader puts a request on the ledger, and then collects a threshold of shares from the custodians.
+ * - A direct file has no custodians. Its key comes with a grant, or the owner answers a request (`direct-key.ts`).
+ *
+ * A request states a reason, which is the reader's right to the file, such as a licence. It also names a recipient: the
+ * public key to which the shares are encrypted, so that the nodes that relay them cannot read them. That is normally a
+ * new key for each run. For a file that is restricted to certified machines, it is the machine's key.
+ *
+ * A request appears in the owner's access log, and the first one can cost a fee. So these rules must hold:
+ *
+ * - A new recipient's secret is stored in the run before the request is signed. Otherwise a resumed run could not open
+ *   the shares of a request that it has made.
+ * - A resumed run uses its earlier request, unless that is no longer valid or its recipient key is not available.
+ * - The restriction and the balance are checked, and the user confirms, before a licence is taken.
+ *
+ * Custodians and nodes are not trusted. A share counts only if it matches its digest in the proven record. That does
+ * not show that the owner split the right key, so the caller must still check the decrypted file against its digest.
+ */
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import {

@@ -1,4 +1,25 @@
-/** Traces goods forwards to their customers, or backwards to their suppliers. A trace is not proven. */
+/**
+ * Traces goods forwards to their customers, or backwards to their suppliers. The result is a graph in one direction.
+ * `supply-chain.ts` joins both directions, and recalls build on that.
+ *
+ * The subject is the user's text, such as a batch number or a label. It is first resolved to roots, the records at
+ * which the trace starts. A lot stands for its whole batch, so there can be several. A `TraceNode` is a lot, job, unit
+ * or shipment, and an edge is a movement of its goods. A position is the number of one piece within its batch. It
+ * narrows the trace to that piece, and is dropped at a job or a unit, after which it would mean another piece.
+ *
+ * The graph comes from a node's index, and is not proven. A caller that signs something because of it must check the
+ * records itself, as `recalls/proven-contents.ts` does. Such a check takes the roots as given, so that caller must also
+ * set `isStartProven`.
+ *
+ * A trace that looks complete but is not would hide affected customers. So each known omission stays in the result:
+ *
+ *   gap                 The roots may not cover the whole batch.
+ *   next, of a record   The limit has cut off some of its edges.
+ *   a dangling edge     It leads to a record that the caller may not see.
+ *   isComplete: false   The node lacks early blocks.
+ *
+ * A shipment ends a path unless it is a root, because its other goods are unrelated to the traced ones.
+ */
 import {
   getTrace,
   NAMES_MAX,
