@@ -1,4 +1,22 @@
-/** N-70: an endpoint is declared once. The node's route, the client's call and OpenAPI derive from it. */
+/**
+ * N-70: the form in which an endpoint of the node's HTTP API is declared. A declaration has no handler and does no IO,
+ * so both a node and a browser can load it. The route, the call and OpenAPI derive from it, and so agree on names and
+ * types:
+ *
+ *   the node's route   `route(endpoint, handler)` parses the parameters, and encodes the handler's result
+ *   the client's call  `api.call(endpoint, input)` builds the URL, and decodes the response
+ *   OpenAPI            `openapi.ts` describes the parameters, schemas and error codes
+ *
+ * The type parameters carry a declaration to the handler and the caller: `P` for the path parameters, `Q` for the query
+ * parameters, `B` for the body and `R` for the response.
+ *
+ * What the types do not check:
+ * - `visibility` only decides who may call the endpoint. With `filtered` or `parties`, the handler must itself leave
+ *   out what the caller may not read. A private channel requires sign-in whatever the visibility, except for sign-in
+ *   itself.
+ * - A call passes everything in one object, so path and query parameters need distinct names, and none may be `body`.
+ * - `problems` is documentation. Nothing stops a handler from throwing a code that is not listed.
+ */
 import { assert, type Schema } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
 import type { BodyFormats } from "./body.ts";

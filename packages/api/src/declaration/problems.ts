@@ -1,4 +1,22 @@
-/** Error codes of the API and their RFC 9457 problem documents. */
+/**
+ * The error codes that a node can return, and their RFC 9457 problem documents. Programs act on the code, so renaming
+ * one breaks them. People read the title and the advice, which are fixed for a code, and the detail, which describes
+ * one case.
+ *
+ * A code comes from one of three stages, and each says something else about a transaction:
+ * - problem: the API could not serve the request. Each such code has a fixed HTTP status. It does not show that a
+ *   submitted transaction was lost: the mempool may have taken it before a timeout.
+ * - rejection: this node did not admit a transaction. A single submission gets status 422. Another node, or a later
+ *   ledger version, may still accept the same bytes, and `mayExecute` says whether that is possible.
+ * - refusal: the transaction is in a block, and the ledger refused it. The code is in the receipt, and has no HTTP
+ *   status. The ledger's domains declare these codes, and this file only lists them.
+ *
+ * What must stay true:
+ * - `mayExecute` is false only if no node can ever accept the bytes. A client may then sign a replacement, and a wrong
+ *   answer would let both execute. A new rejection that depends on one node's clock, load or history must therefore be
+ *   added to `LOCAL_REJECTIONS`.
+ * - The three stages share one map of codes. If two define the same code, only one description survives.
+ */
 import { boolean, integer, optional, type Rejection, type RejectionData, text, tuple } from "@touchmark/core";
 import { catalog } from "@touchmark/state";
 

@@ -1,4 +1,25 @@
-/** Sign-in, and the check of the credentials on each request. */
+/**
+ * Sign-in, and the check of the credentials on each request. This file finds out who the caller is and whose budget
+ * pays for the request. `Viewer` then decides what that caller may read. Credentials give no right to change the
+ * ledger, because each transaction has its own signature.
+ *
+ * A participant or a machine signs in with a key that the ledger knows:
+ * 1. The client fetches a challenge, which is valid for a minute.
+ * 2. It signs the challenge together with the chain id, the node's key and the host name that it connected to. A node
+ *    that passes on another node's challenge therefore gets a signature that the other node rejects.
+ * 3. It exchanges the signature for a bearer token, which is valid for 15 minutes, and only on this node.
+ *
+ * The operator sends an API key instead, of which the node keeps only a digest. In public mode the Authorization header
+ * is ignored.
+ *
+ * What must stay true:
+ * - N-166: issuing a challenge stores nothing, so anonymous callers cannot fill the memory. A challenge or token is a
+ *   "sealed claim": its contents with a MAC. Only a successful sign-in is remembered, so that its challenge works once.
+ * - The MAC key exists only in this thread's memory, like the list of used challenges. If it survived a restart, a used
+ *   challenge would work again.
+ * - A token names a key, and holds no rights. The key is resolved against the latest state on each use, so revoking it
+ *   takes effect without a list of revoked tokens.
+ */
 
 import { createHash, createHmac, createSecretKey, randomBytes, timingSafeEqual } from "node:crypto";
 import {
@@ -89,10 +110,6 @@ export function apiKeyDigest(apiKey: string): string {
 
 export type NodeIdentity = Omit<ChallengeResponse, "challenge">;
 
-/**
- * N-166: Challenges and tokens carry their contents and a MAC, so issuing them takes no memory and anonymous
- * callers cannot exhaust them. The MAC key is never stored: a restart ends all challenges and tokens.
- */
 export class Authenticator {
   readonly isChannel: boolean;
   /** `createHmac` is several times faster with a key object than with bytes. */

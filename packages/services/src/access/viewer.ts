@@ -1,4 +1,25 @@
-/** N-173: decides which state entries and events a request may read. */
+/**
+ * N-173: decides which state entries and events a request may read. `Authenticator` turns credentials into a caller,
+ * and the router gives each handler a `Viewer` for that caller. The chain database and the index check nothing, so a
+ * handler that returns private data without asking its viewer leaks that data.
+ *
+ * The rules are not here: each keyspace and kind of event declares its visibility in the ledger. The terms are:
+ * - party: a participant that the rule of a record includes, such as the buyer of an order.
+ * - audience: the readers besides the parties. It is `public`, `members` (verified businesses and their staff) or
+ *   `label` (anyone who names the record's unguessable key).
+ * - rights: the keyspaces and events in which a company's staff and auditors read what the company reads.
+ *
+ * The operator, who holds an API key, sees everything. In public mode so does every other caller, except a page of an
+ * unlisted origin. A machine reads what an anonymous caller reads, and what `machine-access.ts` adds. It does not read
+ * as its owner.
+ *
+ * What must stay true:
+ * - Knowing the key is the only protection of a `label` record. `canSeeEntry` is therefore only for a key that the
+ *   caller may already know. Lists and searches use `canList`, or they would give the keys away.
+ * - A hidden record must get the same error as a missing one. Otherwise a caller could test which records exist.
+ * - A viewer caches no decision, and uses the latest state also for old records and events. An event stream keeps one
+ *   viewer for its whole life, and must stop showing a company's events once a staff role has ended.
+ */
 
 import { Problem } from "@touchmark/api";
 import { equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";

@@ -1,3 +1,22 @@
+/**
+ * The consensus thread's handle on the API thread. This file runs on the consensus thread, and `api-worker.ts` is the
+ * other end. The API has its own thread so that requests neither delay nor stop consensus (N-70, N-660).
+ *
+ *   consensus -> API   final heights, the node's status, settings, requests of peers and of the operator
+ *   API -> consensus   transactions, requests to peers, logs and reports of failures
+ *   API -> executor    requests for proofs, on a port of their own
+ *
+ * The API thread reads the chain database itself. The node's status is pushed to it four times a second, so that
+ * reading the status makes no work for the consensus thread. The reply to each push also shows that the API thread is
+ * alive. It is replaced if it fails, uses too much memory, or is silent for a minute.
+ *
+ * What must stay true:
+ * - Consensus never waits for the API thread, which may be down or slow. While it is down, calls fail and notifications
+ *   are dropped.
+ * - A new thread gets no earlier messages. Whatever it needs from them must be saved here before it is sent, as the
+ *   final height, the API keys and the reloaded settings are. Otherwise a restart could, for example, accept a revoked
+ *   API key again.
+ */
 import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
@@ -53,7 +72,6 @@ const PUBLISH_INTERVAL_MS = 250;
 const SILENT_INTERVALS_MAX = 240;
 const CLOSE_TIMEOUT_MS = 30_000;
 
-/** N-70, N-660: Runs the API in its own thread, so that requests neither delay nor stop consensus. */
 export class ApiThread implements NodeServices {
   ports = { api: 0, metrics: 0 };
   private readonly host: ApiHost;

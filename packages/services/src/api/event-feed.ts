@@ -1,4 +1,26 @@
-/** The server-sent event feed and its cursors. */
+/**
+ * The server-sent event feed: the events of final blocks, in the ledger's order, from a position that the client
+ * chooses.
+ *
+ * A cursor `height.index` is the position after the first `index` events of that height. The id of each message is the
+ * cursor after it, so a client that reconnects with its last id gets no event twice and misses none. For a block 7 with
+ * four events, of which the viewer may not read the second and the third, the stream is:
+ *
+ *   id: 7.1   the first event
+ *   id: 7.3   one "withheld" message, without data
+ *   id: 7.4   the fourth event
+ *
+ * A subscriber is a cursor and a connection, with no queue. It reads one page of stored events in each of its payer's
+ * turns, and pauses while the connection's buffer is full. Old and new events therefore take the same path, and a slow
+ * client builds up no backlog in memory.
+ *
+ * What must stay true:
+ * - A stream has no gaps. If the next height is pruned or cannot be read, the stream ends instead of skipping it.
+ * - Ending a stream loses nothing, because the client has the cursor. That is the response to a stalled connection, to
+ *   a turn that does not come, and to credentials that are no longer valid.
+ * - All subscribers share the cached pages, so a page must not depend on a viewer. Access is decided for each event
+ *   when it is sent.
+ */
 
 import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
@@ -130,11 +152,7 @@ interface EventFeedOptions {
   readonly onFailure: (error: unknown) => void;
 }
 
-/**
- * N-73: Streams the events of final heights in order, each exactly once. A subscriber is a cursor and a
- * connection, with no queue: events are read from the database when the connection can accept them. A slow
- * subscriber therefore builds up no backlog in memory and misses no events.
- */
+/** N-73: Streams the events of final heights in order, each exactly once. */
 export class EventFeed {
   private readonly pages: EventPageCache;
   private readonly options: EventFeedOptions;

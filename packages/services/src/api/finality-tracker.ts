@@ -1,3 +1,26 @@
+/**
+ * The API thread's knowledge of which blocks are final. The consensus thread reports each new final height. The tracker
+ * then wakes the requests that wait for a transaction or a height, and the event feed.
+ *
+ * The terms are:
+ * - final height: the latest executed height that a quorum has certified, directly or through a later block. The chain
+ *   database can be ahead of it, so a stored block is not necessarily final.
+ * - horizon: the consensus time that a block has reached. A transaction is "past" once the final horizon has reached
+ *   its `validUntil`, and no later block can include it.
+ * - TTL: the longest time for which a transaction is valid. It bounds the blocks that can contain the transaction.
+ *
+ * A past transaction is either final or expired. Reporting it as expired needs evidence that no block contains it: the
+ * node must have every block of its validity period (`coversValidity`), and a miss in the txid index must be confirmed
+ * (`confirmsExpiry`).
+ *
+ * What must stay true:
+ * - The final height never decreases.
+ * - The filter of final txids only saves reads, since most submitted transactions are new. It may answer "perhaps" at
+ *   any time, and does so for a while after a restart or a skipped block. A wrong "no" could report an executed
+ *   transaction as expired.
+ * - On each report, waiting requests get their outcomes before any of them expires. One block can both include a
+ *   transaction and pass its `validUntil`.
+ */
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
 import { byteAt, type Duration, Height, Nanos, type Txid } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
@@ -7,8 +30,6 @@ import type { RefusalCode, Transaction } from "@touchmark/state";
 import { ActivityLog } from "./activity-log.ts";
 import { ExpiryCheck } from "./expiry-check.ts";
 import { type AwaitedTransaction, OutcomeWaiters, type Watch } from "./outcome-waiters.ts";
-
-/** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
 /** A txid is already a hash, so the Bloom filter uses its three bytes at each offset as a bit index. */
 const PROBES = [0, 3, 6] as const;

@@ -1,3 +1,23 @@
+/**
+ * `Service` is what every route handler receives: the chain database, the index, the link to the consensus thread and
+ * the other parts of the API thread. It also implements submission, which the three submit routes share.
+ *
+ * Submission passes transactions to the mempool, and gives each one a result:
+ * - received: the mempool took it, and no outcome is known yet. This is also the result if a wait for finality times
+ *   out.
+ * - an outcome: a final block contains it, with a receipt that says whether the ledger executed or refused it.
+ * - rejected: this node did not take it. `mayExecute` is false only if no node can ever accept these bytes.
+ * - expired: the final blocks have passed its `validUntil`, and none of them contains it.
+ * - busy: the node had no capacity to take it or to check it. The client can send it again.
+ *
+ * What must stay true:
+ * - There is one result for each transaction, in the order of the request.
+ * - Sending the same bytes again is safe. A transaction that is already final gets its stored outcome.
+ * - Only a final block gives an outcome. A block that is only executed has a result that no quorum has confirmed.
+ * - "Expired" tells a client that it can sign a replacement, so a wrong one could make it pay twice. A node that has
+ *   pruned a block which could contain the transaction answers OUTCOME_PRUNED instead.
+ * - A wait for finality starts before the transactions go to the mempool, or it could miss their block.
+ */
 import {
   BATCH_MAX,
   type BatchItem,
@@ -70,7 +90,6 @@ const REJECTED_MS = { transaction: 0.3, byte: 3e-4 };
 /** Number of expired txids to remember after the mempool has dropped them. */
 const EXPIRED_CACHE_SIZE = 65_536;
 
-/** The dependencies of route handlers, and the logic of transaction submission. */
 export class Service {
   readonly access: AccessMode;
   readonly authenticator: Authenticator;

@@ -1,4 +1,24 @@
-/** N-193: releases this node's share of a file's key for a request that the ledger accepted. */
+/**
+ * N-193: releases this node's share of a file's key for a request that the ledger accepted.
+ *
+ * The client that registers an encrypted file can split its key into shares, one for each custodian. A custodian is the
+ * operator of a validator. The ledger stores each share, encrypted to its custodian's key. To read the file, a
+ * participant sends a transaction that creates a request, which has a recipient key and an expiry time. Each custodian
+ * then decrypts its share and encrypts it to the recipient, who combines enough shares to get the file's key.
+ *
+ * The ledger decided who may read the file when it accepted the request, and this code does not decide that again. It
+ * does not identify the caller either. Only the holder of the recipient key can use a response, so any node may relay
+ * one (`share-relay.ts`).
+ *
+ * A released share cannot be taken back. What must stay true:
+ * - The request is final. The state is read first and finality is awaited afterwards, so the wait covers everything
+ *   that was read. In the other order, a block that is not final could supply the request.
+ * - The request has not expired, by the consensus time or by this host's clock. With the consensus time alone, a node
+ *   that is cut off from the network would serve an old request forever.
+ * - A share is bound to its chain, registrant and digest. Otherwise anyone could copy another file's encrypted shares
+ *   into a record of their own, and request them.
+ * - The cache is consulted only after all checks, so it never extends a request's life.
+ */
 
 import type { ShareResponse } from "@touchmark/api";
 import { decryptShare, type EncryptionKeyPair, respondWith } from "@touchmark/client/files";

@@ -1,3 +1,26 @@
+/**
+ * F-2, F-3: stores, serves and replicates the bytes of files. The ledger has only a record of each file, with its
+ * digest and size. Clients encrypt private files, so this code treats all bytes alike. The routes check which clients
+ * may upload or download, but this code serves any peer. This file connects the parts, and answers peers. It runs on
+ * the API thread, and consensus never waits for it.
+ *
+ * A file spreads like this:
+ * 1. Its record becomes final, and the client uploads the bytes to one node, where they collect in a partial file.
+ * 2. That node verifies the bytes, moves them into its store, and offers the file to its peers.
+ * 3. Each peer that replicates, by default each validator, fetches a copy. With f + 1 copies on validators, at least
+ *    one is on a correct node.
+ *
+ * A "content" is a digest with a size. It is the address of a copy, so records with the same bytes share one. An
+ * "offer" is a query for which files a peer holds, which also invites it to fetch the others. Offers can be lost, so a
+ * periodic sweep finds missing copies, and a scrub finds corrupt ones. A node without a copy serves downloads from a
+ * peer.
+ *
+ * What must stay true:
+ * - Bytes enter the store only after their size and digest are verified. Neither clients nor peers are trusted.
+ * - An offer starts a fetch only if the ledger has a record of that content. Otherwise a peer could fill the disk.
+ * - A digest on the operator's block list is not stored, fetched or served.
+ * - A range of a file cannot be verified by itself. The receiver must verify the whole file.
+ */
 import { join } from "node:path";
 import type { CopiesResponse } from "@touchmark/api";
 import { readAllBytes } from "@touchmark/client/files";
@@ -31,7 +54,6 @@ const LOOKUP_BYTES = 4_096;
 /** Anyone can register a digest with false sizes, and each size costs a query to every peer. */
 const SIZES_PER_DIGEST_MAX = 16;
 
-/** F-2, F-3: stores, serves and replicates files. It runs on the API thread, never on the consensus thread. */
 export class FileService {
   readonly blocked: BlockList;
   readonly telemetry: FileTelemetry;

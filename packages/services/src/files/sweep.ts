@@ -1,4 +1,22 @@
-/** N-186, N-187: compares the store with the ledger's file records. */
+/**
+ * N-186, N-187: a sweep compares the file store with the ledger's file records, and corrects the differences. It makes
+ * replication reliable, because offers can be lost and a node can be down during an upload. It looks only at names and
+ * sizes. The scrub in `maintenance.ts` reads the bytes.
+ *
+ * A sweep has three passes:
+ * 1. It deletes garbage: copies that are blocked, or that no record needs. A node that does not replicate also deletes
+ *    a copy once f + 1 validators say that they hold it, and offers the file until then.
+ * 2. It deletes the partial files that are abandoned, or whose upload or fetch is no longer needed.
+ * 3. On a node that replicates, it queues a fetch for each missing file that a peer has. A validator that has caught up
+ *    passes on the files that no peer has, so that overdue uploads are reported to the ledger.
+ *
+ * Deleting is the dangerous part, because a copy may be the last one. What must stay true:
+ * - While the node is behind, a sweep deletes only blocked copies. The node may not know a copy's record yet.
+ * - Copies are deleted only through `LocalCopies.sweeping`. A new record for the same bytes can appear during a step,
+ *   and its owner does not upload a file that the node has reported as present.
+ * - The store and the ledger are read in batches, because either can have more files than fit in memory.
+ * - A sweep keeps no position. It may stop at any point, and the next one starts from the beginning.
+ */
 import { setImmediate } from "node:timers/promises";
 import { compareBytes } from "@touchmark/core";
 import { type ProgressListener, throttled } from "@touchmark/node/runtime/progress";

@@ -1,6 +1,26 @@
 /**
- * N-1070: the form in which a domain adds items to inboxes. The index keeps queues of the records that may wait for a
- * participant. A rule then computes each record's items from the current state.
+ * N-1070: the form in which a domain adds items to inboxes. An inbox lists what waits for a participant, such as an
+ * invoice to pay. Its items are not stored. The index finds the records that may wait, and a rule computes their items
+ * from the latest state and time. An item therefore disappears once its cause has gone, and nothing has to close it.
+ *
+ * The terms are:
+ * - candidate: a record that may have items for the participant. A rule gives it any number of entries, which become
+ *   the items.
+ * - queue: the candidates of one rule in one section, sorted by deadline and then by id.
+ * - section: a class of queues with the same priority. Offers, which anyone can send, are not in a section with the
+ *   participant's own commitments, so a flood of them cannot hide a payment that is due.
+ * - group: the sections that are paged together. `inbox-page.ts` merges their queues.
+ * - source: the queues that one declaration adds. Most domains use `recordSource`, which keeps them in `inbox_rows`.
+ *
+ * For example, an open invoice is in its debtor's queue "invoice ownSigned", at the time when it is due. Paying it
+ * removes the row. If the index is behind, the row is still a candidate, but the rule gives it no entry.
+ *
+ * What must stay true:
+ * - A queue has every record for which its rule would give the participant an entry. An extra candidate only costs a
+ *   read, but a missing one hides an item without any error.
+ * - Rows are written when a record changes, and not when time passes. A condition on the time belongs in `entries`.
+ * - The rule of a `recordSource` checks again that an entry is for this participant, because the row can be out of
+ *   date.
  */
 import type { InboxGroup } from "@touchmark/api";
 import { type Id, type IdKind, Nanos, toId } from "@touchmark/core";

@@ -1,4 +1,27 @@
-/** Moves an index database forward. Each step is one SQL transaction that includes the cursor. */
+/**
+ * Moves an index database forward, one SQL transaction at a time. Building an index has three phases:
+ * 1. The scan reads every indexed kind of record from the state. It finds the records that no stored block mentions.
+ * 2. The replay applies the stored blocks up to `scanHeight`, which adds their history. It can take hours, so
+ *    `updateRecords` meanwhile writes the records that newer blocks change, and raises `scanHeight`.
+ * 3. From then on, each step applies the next group of final blocks.
+ *
+ * The cursor is the one row of `index_state`:
+ *
+ *   scan_key                   where the scan continues, or NULL once it is complete
+ *   height                     the last block that was applied
+ *   scan_height                the rows of records include at least the blocks up to this height
+ *   state_height, state_root   the node's state when the last transaction ended
+ *
+ * Rows of records come from the latest state, which can be ahead of `height` and need not be final. On opening, the
+ * writer therefore starts again if the chain is now below `state_height`, or has another root there.
+ *
+ * What must stay true:
+ * - Rows and cursor change in the same transaction, and a transaction covers whole blocks. History rows and counts are
+ *   added, not replaced, so a block that was applied twice or in part would corrupt them.
+ * - A pruned block may be skipped only up to `scanHeight`. A later one changed records that the index would never learn
+ *   of, so the writer starts a new scan.
+ * - After a failed transaction the writer is unusable, because its fields can be ahead of the database. Open a new one.
+ */
 import { byteAt, bytesToHex, compareBytes, Height, hexToBytes, ID_BYTES } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { reportProgress } from "@touchmark/node/runtime/progress";

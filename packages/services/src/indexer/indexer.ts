@@ -1,7 +1,23 @@
 /**
- * Keeps an index database in step with the final blocks, and answers queries on it. An event says only which records
- * changed, and their rows come from the state. Deriving rows from events would repeat the ledger's logic, and would
- * need old blocks.
+ * Keeps the index in step with the final blocks, and answers queries on it. The index is a SQL copy of records and
+ * events, for the questions that a key lookup cannot answer: searches, inboxes, traces and reports. It has no proofs,
+ * and nothing in consensus depends on it. This file runs on the index thread, and decides when to write.
+ * `index-writer.ts` decides what each transaction contains.
+ *
+ * An event says only which records changed, and their rows come from the state. Deriving those rows from events would
+ * repeat the ledger's logic, and would need old blocks.
+ *
+ * A session is one connection to the database, with three loops. One follows the blocks. The other two read the
+ * metadata files of designs: one makes the first attempts and one the retries, so that retries do not delay new files.
+ * When any loop ends, the session ends. The next session continues from the cursor in the database, or starts a rebuild
+ * if one was requested, the schema has changed or the SQLite file is corrupt.
+ *
+ * What must stay true:
+ * - A failure of the database ends only the session. The indexer retries until it is closed.
+ * - A request calls `reach` with the final height before it queries, so a client finds what its final transaction
+ *   wrote. If the index does not catch up in time, the request fails instead of returning old results. Only the inbox
+ *   accepts an index that has every record and still replays the history.
+ * - Queries see only committed transactions, but two queries of one request can see different heights.
  */
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";

@@ -1,4 +1,24 @@
-/** The tables of the index. docs/guide/index-database.md describes them. */
+/**
+ * The tables of the index: the shared ones here, and those that each domain declares. docs/guide/index-database.md
+ * describes their columns. One declaration serves SQLite and PostgreSQL.
+ *
+ * Most tables are of one of two kinds:
+ * - Rows of records describe the present. They are replaced when their record changes, and come from the state, apart
+ *   from a record's age and a lot's sellers. `records`, `party_rows`, `list_rows` and each table with a `recordColumn`
+ *   are of this kind.
+ * - History (`isHistory`) describes what happened. Its rows are derived from the receipts of a block, and deleted once
+ *   the node has pruned that block. A query on history must expect the oldest part to be missing.
+ *
+ * A `height` with a `position` identifies an event by its block and its place among that block's events. Times are in
+ * milliseconds. Ids are text, except in the compact tables, which are the largest. Those hold numbers from `strings`,
+ * and views show them as text to analysts.
+ *
+ * What must stay true:
+ * - There are no migrations. An index with another `SCHEMA_VERSION` is discarded and built again, so no table may hold
+ *   the only copy of anything. Without a new version, existing nodes would keep their old tables and rows.
+ * - The tables hold every company's private data. Each query must restrict its results to what the viewer may read.
+ * - Both databases must sort alike, because cursors and ranges of ids rely on the bytewise order of text.
+ */
 import { DOMAINS } from "../domains.ts";
 import { EVENT_ID_COLUMNS } from "./compact-rows.ts";
 import { activityRows } from "./dashboards/rows.ts";

@@ -1,6 +1,22 @@
 /**
- * MS-5: validators store and replicate the mailboxes, on the API thread. Anyone can run a follower, so a follower
- * gets no copies and only relays its clients' requests.
+ * MS-5: replicates the mailboxes among the validators, on the API thread. Messages are signed and encrypted by clients,
+ * and never enter a block. Anyone can run a follower, so a follower gets no copies and only relays its clients'
+ * requests. `mailboxes.ts` decides whether one validator accepts a message.
+ *
+ * There is no consensus on messages. They reach the other validators in two ways:
+ * - copy: the validator that accepts a client's message sends it to the connected validators at once. The response
+ *   counts the copies. It can have fewer than the required f + 1, so the client must check the count.
+ * - sync: each validator periodically asks each other one for the messages after a cursor. The cursor is a sequence
+ *   number in that peer's store, so there is one for each peer. This repairs lost copies.
+ *
+ * Validators can therefore hold different messages for a while, or for good if a quota refuses one. A query is answered
+ * from one validator's store.
+ *
+ * What must stay true:
+ * - A validator checks every message itself, also one from another validator, which may be Byzantine.
+ * - A message is on disk before it counts as a copy, and before a cursor passes it.
+ * - A cursor never returns to a message, so it must not pass one that was refused for a temporary reason: a ledger that
+ *   is behind the peer's, a full disk, or a time that is still in the future here.
  */
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";

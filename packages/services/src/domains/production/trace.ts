@@ -1,4 +1,26 @@
-/** One node of a trace: a lot, job, unit or shipment, with a page of the edges that lead from it. */
+/**
+ * Answers one step of a trace: where goods came from (backward), or where they went (forward). A trace is a graph,
+ * which the client walks with further requests. A node is a lot, job, unit or shipment, and an edge is a movement of
+ * goods:
+ *
+ *   steel lot --consumed--> job --made--> batch --split--> lot --shipped--> shipment (partner: the customer)
+ *
+ * A node's description comes from the state. Most edges come from the index table `flows` (see `flows.ts`), which lacks
+ * the movements in pruned blocks. A shipment's edges come from its record.
+ *
+ * The scope is the companies for which the viewer may read lots: its own account, and those of which it is staff or
+ * auditor. Each row of `flows` belongs to one company, and a trace reads the rows of the scope. It therefore ends at a
+ * partner, which is a direct supplier or customer. A viewer that sees everything has no such boundary. A lot's balance
+ * shows what became of the quantity that came in, and is computed from the same rows.
+ *
+ * What must stay true:
+ * - A company learns neither its suppliers' suppliers nor what its customers did with the goods. It can still trace a
+ *   lot that it has sold, so the present status and owner must come through `read`, which asks the viewer. Only
+ *   `round-trips.ts` reads a partner's rows, to find goods that came back.
+ * - A sale between two companies of the scope has no quantity, or the balance would count the goods twice.
+ * - `totals` runs before `edges` for each record. It enforces the request's limit of rows, and `edges` groups all of a
+ *   record's rows, however small the page is.
+ */
 import {
   type LotBalance,
   Problem,

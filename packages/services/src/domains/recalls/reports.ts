@@ -1,4 +1,27 @@
-/** The viewer's lots and units that a recall has reached, its completion, and the diversion report. */
+/**
+ * The reports with which a company acts on a recall: its affected lots and units, the customers that received them, the
+ * requests for refunds, and the progress. The diversion report, at the end, is independent of recalls. It lists the
+ * times that a company's units were seen outside their intended market.
+ *
+ * These queries do not work out what a recall affects. The ledger does that, by spreading the recall from record to
+ * record and putting a mark on each. While it is still spreading, a report can be incomplete. `mark-rows.ts` copies the
+ * marks into `recall_marks`, where:
+ * - subject is the marked lot or unit.
+ * - party is a company that may list it: a lot's owner, or a unit's maker, owner or custodian. Each has its own row.
+ *   One more row, for `EVERY_PARTY`, serves the viewers that see everything.
+ * - outcome is the subject's remedy or else its status. It is `IN_PART` for an assembly that only contains a recalled
+ *   part, which does not count towards the progress.
+ *
+ * A withdrawal removes the marks, so the lots of a withdrawn recall come from `withdrawals.ts` instead.
+ *
+ * What must stay true:
+ * - A page of marks starts from the rows of the viewer's companies, or from their own sales. Filtering all marks
+ *   instead would reveal, through cursors and short pages, how much other companies hold.
+ * - Being listed does not make a record readable. A maker still finds a unit that it has sold, but the present holders
+ *   and assemblies appear only if the viewer may read them.
+ * - The overall rate counts every party's units. It is only for the issuer and the viewers that see everything, and it
+ *   is rounded down so that it does not reveal the number of units.
+ */
 import {
   type Diversion,
   LOCATION_SOURCES,

@@ -1,6 +1,25 @@
 /**
- * Puts each record in the lists of those who may know it. A list has one reader, kind, status and set of roles.
- * A search reads only the caller's lists, so its pages and its duration say nothing about a rival's records.
+ * Puts each record in the lists of those who may know it. A search reads only the caller's lists, so its pages and its
+ * duration say nothing about a rival's records. Filtering one shared table would reveal both. This file derives the
+ * rows of `list_rows`, `search.ts` chooses the lists for a query, and `merge.ts` reads them in one order.
+ *
+ * A list is identified by a line of text, with one reader, kind, access, status and set of roles. This one has the open
+ * invoices that a participant owes:
+ *
+ *   list:acct1... inv record OPEN debtor
+ *
+ * The reader is a participant, or an audience such as `public`. The roles say how that participant is involved in the
+ * record. An entry is one record in one list, with its sort key and the words that find it. A filter by kind, status or
+ * role thus selects whole lists, and a change of status moves the record to other lists.
+ *
+ * With the access `label`, the reader knows the record but may not read it, like the seller of a lot that is now the
+ * buyer's. Such a list has only the status and version that the record's `byLabel` allows.
+ *
+ * What must stay true:
+ * - A search checks each `record` entry against the latest state, but it trusts a `label` entry. A wrong `label` entry
+ *   therefore reveals the record's id and name.
+ * - Entries are written only when their record is indexed. Text that they copy from another record stays as it was
+ *   until then. The words of a version's title are kept once, in `title_rows`, so a part can be renamed cheaply.
  */
 import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";
