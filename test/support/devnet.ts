@@ -48,6 +48,8 @@ type Access = "public" | "members";
 
 const POLL_INTERVAL_MS = 100;
 const NEW_BLOCK_TIMEOUT_MS = 120_000;
+/** Just under the default of `outageGap`. */
+const CLOCK_STEP_MS = 299_000;
 const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
 /** The file in a devnet's home with the output of the command that prepared its chain. */
@@ -128,6 +130,15 @@ export class TestDevnet {
     const { devnet } = this.actors;
     const homes = devnet.keys.map((_, index) => nodeHome(devnet, index));
     this.chain = await InProcessChain.start(homes, env, (cleanup) => this.cleanups.push(cleanup));
+  }
+
+  /** Moves a faked clock in steps, with a block after each. L-54: a single long gap would postpone deadlines. */
+  advanceClock(ms: number): void {
+    this.chain?.runTimers();
+    for (let left = ms; left > 0; left -= CLOCK_STEP_MS) {
+      vi.setSystemTime(Date.now() + Math.min(left, CLOCK_STEP_MS));
+      this.chain?.runTimers();
+    }
   }
 
   /** Like `startInProcess`, with the service that gives the web app the participants' keys. */

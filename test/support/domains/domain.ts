@@ -15,6 +15,16 @@ export interface RecordWriter {
   readonly order: Order;
 }
 
+/** The reader's inbox has an item with this action or text for a record, exactly if its state has one of the labels. */
+type InboxClaim = readonly [reader: string, text: string, ...labels: string[]];
+
+interface StateDocument {
+  /** The label that the printed document has, in any letter case. Undefined if it states none. */
+  read(client: TaskClient, id: string): Promise<string | undefined>;
+  /** The labels of the states that the document does not state. */
+  readonly omits: readonly string[];
+}
+
 /** How the test of displayed states finds one kind of record in each view. */
 export interface StateCase {
   readonly viewer: string;
@@ -26,14 +36,25 @@ export interface StateCase {
   readonly list?: string | false;
   /** The rows of that page link to other records, so the page is filtered by status instead. */
   readonly hasNoLinks?: boolean;
-  /** The dashboard that shows some of the records. */
-  readonly home?: string;
-  /** Compares only the records that the test creates, because the node does not list them. */
-  readonly isFollowedOnly?: boolean;
+  /** The dashboards that show some of the records, and the labels that they must have shown by the end. */
+  readonly home?: { readonly dashboards: readonly string[]; readonly labels: readonly string[] };
+  /** The label of a state that a row on Home leaves out, because it is the normal one. */
+  readonly normalLabel?: string;
+  readonly inbox?: readonly InboxClaim[];
+  readonly document?: StateDocument;
+  /** Compares only the story's latest record, because the node does not list it. */
+  readonly isUnlisted?: boolean;
   /** Limits the case to some records, by the fields of their JSON. */
   includes?(fields: ReadonlyMap<string, unknown>): boolean;
-  /** The states that its records reach: each as the CLI prints it, with its label on pages. */
-  readonly states: Readonly<Record<string, string>>;
+  /**
+   * The test compares the views after each step, which has one or more commands. In a command, `$FILE` is a new file.
+   * `$` and the kind of an id, such as `$ordr`, is the id of that kind that a command has printed last.
+   */
+  readonly story?: readonly (string | readonly string[])[];
+  /** The labels that the records must reach beside those of the statuses, such as "Late". */
+  readonly otherLabels?: readonly string[];
+  /** The statuses of the kind's rule that no record reaches, by reason. */
+  readonly notReached?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** What an optional domain adds to the end-to-end tests that cover every page, route, command and guide. */

@@ -4,6 +4,8 @@ import { advances, agreementSchema, decodeStored, orders } from "@touchmark/stat
 import { idOf } from "../ids.ts";
 import type { EndToEndDomain, RecordWriter } from "./domain.ts";
 
+const ADVANCE = "finance advance create $ordr --from financier --amount 1 --repayment 1.10 --as mia";
+
 /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
 async function addRecords({ world, api, send, until: dueAt, order: { terms } }: RecordWriter): Promise<void> {
   const agreement = decodeStored(agreementSchema, encode(agreementSchema, terms), "terms");
@@ -43,11 +45,13 @@ export const financeEndToEnd: EndToEndDomain = {
   tradeDemos: ["chain-finance"],
   guide: "finance",
   stateCases: {
-    advances: {
-      viewer: "mia",
-      command: "finance advance",
-      hasNoLinks: true,
-      states: { INVOICED: "Shortfall invoiced" },
-    },
+advances: { viewer: "mia", command: "finance advance", hasNoLinks: true,
+ inbox: [["financier", "advance.fund", "Requested"]],
+ story: [
+  ["order create Gear --maker mia --quantity 1 --price 5 --as cy", "order accept $ordr --as mia", ADVANCE],
+  "finance advance cancel $advn --as mia",
+  [ADVANCE, "finance advance accept $advn --as financier"],
+  "finance advance repay $advn --as mia",
+ ] },
   },
 };

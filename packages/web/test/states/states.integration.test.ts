@@ -1,26 +1,24 @@
-/** Every view shows the same state for a record. Each kind's case lists the states that its records reach here. */
+/** Every view shows the state that the kind's rule gives. Each kind's case takes its records through their states. */
 import { idToText, must, toJson } from "@touchmark/core";
-import { catalog, type Entity, hasColumns } from "@touchmark/state";
-import { purchaseOrderDocument } from "@touchmark/tasks/internal/documents";
+import { catalog, type Entity } from "@touchmark/state";
+import { findStateRule } from "@touchmark/tasks/internal/domains";
+import { stateText } from "@touchmark/tasks/internal/reads";
+import { readRecordState } from "@touchmark/tasks/internal/views";
 import { h } from "preact";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { World } from "../../../../test/support/access-world.ts";
 import { operatorDevnet, scratchFile } from "../../../../test/support/devnet.ts";
 import type { StateCase } from "../../../../test/support/domains/domain.ts";
-import { idOf } from "../../../../test/support/ids.ts";
 import * as network from "../../src/network/network.ts";
 import * as chart from "../../src/ui/chart.tsx";
 import { Screen } from "../forms/screen.ts";
-import { CASES, LOT_SIZES } from "./cases.ts";
-import { readCommands, readPages, type Sample, stateInTable } from "./views.ts";
+import { CASES } from "./cases.ts";
+import { inboxDisagreements, type Readings, readCommands, readHome, readPages, type Sample, stateInTable } from "./views.ts";
 
-/** Just after the due dates, which are in one hour. */
-const LATENESS_MS = 61 * 60_000;
-/** L-54: a gap of 5 minutes between blocks postpones an order's due date, so the order gets a shorter period. */
-const ORDER_LATENESS_MS = 250_000;
-const ORDER = "order create Gear --maker mia --quantity 1 --price 5 --as cy";
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
 const LISTED_MAX = 100;
-const BLOCK_WAIT = { timeout: 60_000, interval: 100 };
+const PRINTED_ID = /"(([a-z]+)1[a-z\d]{30,})"/g;
 
 const KINDS = catalog.entities.filter(({ value: { shape } }) => {
   const fields = shape.kind === "tuple" ? shape.fields : {};
@@ -33,89 +31,93 @@ afterAll(async () => {
   vi.useRealTimers();
 });
 
-/** The ids of the records that are compared both before and after their due dates, by name. */
-const followed = new Map<string, string>();
-const sampledStatuses = new Set<string>();
-/** Each comparison so far, as "PATH: LABEL". */
-const compared = new Set<string>();
-const comparedOnHome = new Set<string>();
+/** What the test has compared for each kind, by path. */
+const coverage = new Map(
+  KINDS.map(({ path }) => [path, { labels: new Set<string>(), statuses: new Set<string>(), onHome: new Set<string>() }]),
+);
+/** The values of the stories' placeholders, by the kind of id. */
+const latestIds = new Map<string, string>();
+let fileCount = 0;
 
+function caseOf({ path }: Entity): StateCase {
+  return must(CASES[path], `the case of ${path} in cases.ts`);
+}
+
+function placeholderValue(name: string): string {
+  if (name === "FILE") return scratchFile("drawing.dwg", `Drawing ${++fileCount}`);
+  if (name === "TERMS") return scratchFile("terms.yaml", "grace-period: 2d\n");
+  return must(latestIds.get(name), `an id of the kind ${name}`);
+}
+
+async function runLine(line: string): Promise<void> {
+  const output = await devnet.json(line.replace(/\$(\w+)/g, (_, name: string) => placeholderValue(name)));
+
+  // A command prints its own record before the related ones.
+  const ids = [...JSON.stringify(output).matchAll(PRINTED_ID)].toReversed();
+  for (const [, id = "", kind = ""] of ids) latestIds.set(kind, id);
+}
+
+/** The clock runs only during these commands, some of which wait for it. So no deadline passes between two views. */
 async function run(...lines: readonly string[]): Promise<void> {
-  for (const line of lines) await devnet.run(line);
-}
-
-/** Commands refuse a stale chain, so this waits for the idle block that follows the jump. */
-async function advanceClock(ms: number): Promise<void> {
-  vi.setSystemTime(Date.now() + ms);
-  await vi.waitFor(() => run("pay balance --as cy"), BLOCK_WAIT);
-}
-
-async function follow(name: string, key: string, line: string): Promise<void> {
-  followed.set(name, must((await devnet.json(line))[key], `the ${key} of ${line}`));
-}
-
-function followedId(name: string): string {
-  return must(followed.get(name), name);
+  vi.setTimerTickMode("interval");
+  try {
+    for (const line of lines) await runLine(line);
+  } finally {
+    vi.setTimerTickMode("manual");
+  }
 }
 
 beforeAll(async () => {
   // The demo and the world have a record of every kind.
   await new World(devnet).prepare();
-  await follow("PIN", "part", "part create PIN --as sue");
+  vi.useFakeTimers({ toFake: ["Date"] });
   await run(
-    `design create ${scratchFile("gear.dwg", "gear")} --title Gear --price 1 --policy open --as ada`,
+    "design create $FILE --title Gear --price 1 --policy open --as ada",
+    "part create PIN --as sue",
     "part share PIN --with mia --as sue",
-    "part create CLIP --as mia",
-    `production lot import CLIP ${LOT_SIZES.despatched} --number SENT --as mia`,
-  );
-
-  for (const reference of ["PO-LATE", "PO-OPEN", "PO-VOID"]) {
-    const line = `purchase create ${reference} --from sue --line "sue/PIN=5 by 1h" --currency EUR --as mia`;
-    await follow(reference, "purchase", line);
-  }
-  const despatch = `shipment despatch DN-LATE --to sue --part CLIP=${LOT_SIZES.despatched} --until 1h --as mia`;
-  await follow("DN-LATE", "shipment", despatch);
-  await follow("order", "order", ORDER);
-  const credential = `participant credential create mia ${scratchFile("vat.txt", "DE1")} --type VAT --expires 9d`;
-  await follow("credential", "credential", `${credential} --as registrar`);
-
-  await run(
-    `production lot import CLIP ${LOT_SIZES.inStock} --number KEPT --as mia`,
-    "purchase confirm PO-LATE --as sue",
-    "purchase cancel PO-VOID --as mia",
-    `order accept ${followedId("order")} --as mia`,
-    ORDER,
+    "production lot import PIN 100 --as sue",
+    "pay transfer carol 100 --as cy",
   );
 });
 
-/** The JSON fields of the viewer's records, by id. */
-async function listRecords(entity: Entity, { viewer, listFlags, isFollowedOnly }: StateCase) {
-  if (isFollowedOnly || !hasColumns(entity)) {
-    const ids = [...followed.values()].filter((it) => it.startsWith(`${entity.idKind}1`));
-    return ids.map((id) => ({ id, fields: new Map<string, unknown>() }));
+/** The viewer's records, each with the fields of its JSON. */
+async function listRecords(entity: Entity, { viewer, listFlags, isUnlisted }: StateCase) {
+  if (isUnlisted) {
+    const id = latestIds.get(entity.idKind ?? "");
+    return id === undefined ? [] : [{ id, record: undefined, fields: new Map<string, unknown>() }];
   }
 
   const client = await devnet.actors.as(viewer);
-  const related = listFlags === `--of ${viewer}` && { of: idToText("acct", await client.me()) };
+  const isOwn = listFlags !== false && listFlags?.includes(`--of ${viewer}`);
+  const related = isOwn && { of: idToText("acct", await client.me()) };
   const { items } = await client.api.list(entity, { limit: LISTED_MAX, ...related });
   return items.map(({ id, record }) => ({
     id: `${toJson(entity.key, id)}`,
+    record,
     fields: new Map<string, unknown>(Object.entries(toJson(entity.value, record) ?? {})),
   }));
 }
 
-/** The followed records, and one record for each status that no earlier call has returned. */
+/** One record for each state that the test has not compared yet. */
 async function takeSamples(entity: Entity, kind: StateCase): Promise<readonly Sample[]> {
-  const samples: Sample[] = [];
-  for (const { id, fields } of await listRecords(entity, kind)) {
-    const status = `${fields.get("status") ?? fields.get("verdict")}`;
-    const key = [entity.path, status, fields.get("flag")].join();
-    const isWanted = [...followed.values()].includes(id) || !sampledStatuses.has(key);
-    if (!isWanted || kind.includes?.(fields) === false) continue;
+  const { labels, statuses } = must(coverage.get(entity.path), entity.path);
+  const rule = must(await findStateRule(entity), `the state rule of ${entity.path}`);
+  const client = await devnet.actors.as(kind.viewer);
 
-    sampledStatuses.add(key);
-    samples.push({ id, status, reference: fields.get("reference")?.toString() });
+  const samples: Sample[] = [];
+  for (const { id, record, fields } of await listRecords(entity, kind)) {
+    if (kind.includes?.(fields) === false) continue;
+    const state = await readRecordState(client, id, record);
+    if (state === undefined || labels.has(state.badge[0])) continue;
+
+    labels.add(state.badge[0]);
+    // A rule that reads other records can replace the status: a certificate that has passed is VALID.
+    statuses.add(state.status).add(record === undefined ? state.status : rule.of(record).status);
+    const status = `${fields.get("status") ?? fields.get("verdict")}`;
+    samples.push({ id, status, state, reference: fields.get("reference")?.toString() });
   }
+  // A story can go on with a record that the world has created.
+  if (samples[0] && !kind.isUnlisted && !latestIds.has(entity.idKind ?? "")) latestIds.set(entity.idKind ?? "", samples[0].id);
   return samples;
 }
 
@@ -126,76 +128,85 @@ async function openAs(viewer: string): Promise<Screen> {
   return await Screen.open(await devnet.actors.as(viewer));
 }
 
+function expectAll(readings: Readings, expected: string, { id, reference }: Sample): void {
+  const agreed = Object.fromEntries(Object.keys(readings).map((view) => [view, expected]));
+  expect.soft(readings, reference ?? id).toEqual(agreed);
+}
+
+async function compareViewsWithoutPages(kind: StateCase, sample: Sample): Promise<void> {
+  const [label] = sample.state.badge;
+  expectAll(await readCommands(devnet, kind, sample), stateText(sample.state), sample);
+  expect.soft(await inboxDisagreements(devnet, kind, sample), `the inbox for "${label}"`).toEqual([]);
+
+  if (kind.document === undefined) return;
+  const printed = await kind.document.read(await devnet.actors.as(kind.viewer), sample.id);
+  const expected = kind.document.omits.includes(label) ? undefined : label.toLowerCase();
+  expect.soft(printed?.toLowerCase(), `the document for "${label}"`).toBe(expected);
+}
+
 async function compareViews(entity: Entity): Promise<void> {
-  const kind = CASES[entity.path];
-  expect(kind, `the case of ${entity.path} in cases.ts`).toBeDefined();
-  if (kind === undefined) return;
-
+  const kind = caseOf(entity);
   const samples = await takeSamples(entity, kind);
-  const printed = await Promise.all(samples.map((it) => readCommands(devnet, kind, it)));
+  if (samples.length === 0) return;
+
+  // An open screen changes the notation of all text, so the pages come last.
+  for (const sample of samples) await compareViewsWithoutPages(kind, sample);
+
   const screen = await openAs(kind.viewer);
-
-  for (const [at, sample] of samples.entries()) {
-    const commands = Object.entries(printed[at] ?? {}).map(([view, text]) => [
-      view,
-      kind.states[text] ?? text,
-    ]);
+  for (const sample of samples) {
+    const home = await readHome(screen, kind, sample);
     const pages = await readPages(screen, entity.path, kind, sample);
-    const labels = { ...pages, ...Object.fromEntries(commands) };
-
-    const agreed = Object.fromEntries(Object.keys(labels).map((view) => [view, pages["header"]]));
-    expect.soft(labels, `${sample.reference ?? sample.id}`).toEqual(agreed);
-    compared.add(`${entity.path}: ${pages["header"]}`);
-    if ("home" in pages) comparedOnHome.add(`${entity.path}: ${pages["home"]}`);
+    expectAll({ ...pages, ...home }, sample.state.badge[0], sample);
+    for (const label of Object.values(home)) coverage.get(entity.path)?.onHome.add(label);
   }
 }
 
-describe("before the due dates", () => {
-  test.each(KINDS)("all views agree on the states of $path", compareViews);
-});
+describe.each(KINDS)("the story of $path", (entity) => {
+  test("all views agree at the start", () => compareViews(entity));
 
-describe("after the due dates", () => {
-  beforeAll(async () => {
-    vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true });
-    await advanceClock(LATENESS_MS);
-    await run(
-      "unit flag LATCH-1 lost --as carol",
-      `participant credential revoke ${followedId("credential")} --as registrar`,
-      "production machine suspend mia-printer --as mia",
-      `production lot import CLIP ${LOT_SIZES.held} --number HELD --as mia`,
-      "production lot quarantine HELD --as mia",
-    );
-
-    await follow("late order", "order", `${ORDER} --due 4m`);
-    await run(`order accept ${followedId("late order")} --as mia`);
-    await advanceClock(ORDER_LATENESS_MS);
-    await run("pay transfer ben 1.00 --as cy");
-  });
-
-  test.each(KINDS)("all views agree on the states of $path", compareViews);
-
-  test.each([
-    ["PO-LATE", "CONFIRMED (overdue)", "This order is overdue", true],
-    ["PO-OPEN", "PLACED (not confirmed, overdue)", "This order is not confirmed, overdue", true],
-    ["PO-VOID", "(missing)", "This order is cancelled", false],
-  ])("the part, the printed order and the inbox agree on %s", async (reference, row, printed, isOverdue) => {
-    const id = followedId(reference);
-    const document = await purchaseOrderDocument(await devnet.actors.as("mia"), idOf("pord", id));
-    expect(document.facts["Status"]).toBe(printed);
-    expect(stateInTable(await devnet.run("part show PIN --as sue"), { id, reference })).toBe(row);
-
-    const inbox = await devnet.run("inbox --as mia");
-    expect(inbox.includes(`Remind a late supplier, or buy elsewhere: ${reference}`)).toBe(isOverdue);
+  const steps = (CASES[entity.path]?.story ?? []).map((it) => [it].flat());
+  test.each(steps.map((lines) => [lines.at(-1), lines] as const))("all views agree after %s", async (_, lines) => {
+    await run(...lines);
+    await compareViews(entity);
   });
 });
 
-test("the records have reached every state of every case, and Home has shown the late ones", () => {
-  const expected = Object.entries(CASES).flatMap(([path, { states }]) =>
-    Object.values(states).map((label) => `${path}: ${label}`),
-  );
-  expect([...compared].sort()).toEqual(expected.sort());
+describe("after all stories", () => {
+  test.each(KINDS)("all views agree on the states of $path", compareViews);
+});
+
+describe.each([
+  { period: "just over an hour", ms: 61 * MINUTE_MS },
+  { period: "another two days", ms: 2 * DAY_MS },
+  { period: "another three days", ms: 3 * DAY_MS },
+])("after $period", ({ ms }) => {
+  beforeAll(() => devnet.advanceClock(ms));
+
+  test.each(KINDS)("all views agree on the states of $path", compareViews);
+});
+
+test.each([
+  ["PO-LATE", "CONFIRMED (overdue)"],
+  ["PO-OPEN", "PLACED (not confirmed, overdue)"],
+])("a part's open orders have %s as %s", async (reference, expected) => {
+  const { id = "" } = await devnet.json(`purchase show ${reference} --as mia`);
+  expect(stateInTable(await devnet.run("part show PIN --as sue"), { id, reference })).toBe(expected);
+});
+
+test("every case belongs to a kind", () => {
   expect(Object.keys(CASES).sort()).toEqual(KINDS.map((it) => it.path).sort());
+});
 
-  const late = ["orders: Late", "purchases: Overdue", "shipments: Overdue"];
-  expect([...comparedOnHome]).toEqual(expect.arrayContaining(late));
+test.each(KINDS)("every state of $path was compared, or its case says why not", async (entity) => {
+  const { notReached = {}, otherLabels = [], home, inbox = [] } = caseOf(entity);
+  const { labels, statuses, onHome } = must(coverage.get(entity.path), entity.path);
+  const { badges } = must(await findStateRule(entity), `the state rule of ${entity.path}`);
+  console.log("COUNT", entity.path, Object.keys(badges).length, Object.keys(badges).filter((it) => statuses.has(it)).length, labels.size, [...labels].join("|"), "HOME", [...onHome].join("|"));
+
+  const missing = Object.keys(badges).filter((it) => !statuses.has(it));
+  expect.soft(missing.sort(), "statuses not reached").toEqual(Object.values(notReached).flat().sort());
+
+  const wanted = [...otherLabels, ...inbox.flatMap(([, , ...implied]) => implied)];
+  expect.soft(wanted.filter((it) => !labels.has(it)), "labels not reached").toEqual([]);
+  expect.soft(home?.labels.filter((it) => !onHome.has(it)) ?? [], "labels not seen on Home").toEqual([]);
 });

@@ -1,5 +1,7 @@
 /** Reads what each view says about one record. The pages are the app's own, and the commands are the CLI's own. */
 import { shortIdText } from "@touchmark/client/text";
+import type { ShownState } from "@touchmark/tasks/internal/reads";
+import { readInbox } from "@touchmark/tasks/internal/overview";
 import { h } from "preact";
 import type { TestDevnet } from "../../../../test/support/devnet.ts";
 import type { StateCase } from "../../../../test/support/domains/domain.ts";
@@ -10,16 +12,21 @@ import type { Screen } from "../forms/screen.ts";
 /** A code and its optional remark, such as "CONFIRMED (overdue)". */
 const STATE = /^[A-Z_]{3,}(?: \([a-z, ]+\))?/;
 const MISSING = "(missing)";
+/** A badge on Home that is not a state. */
+const EXPIRY_NOTICE = "Expires soon";
 
 export interface Sample {
   readonly id: string;
+  /** Its status on the ledger, by which a list is filtered. */
   readonly status: string;
+  /** What its kind's rule gives. */
+  readonly state: ShownState;
   /** Identifies its row in a table that shows no ids. */
   readonly reference: string | undefined;
 }
 
 /** What each view says, by the view's name. */
-type Readings = Record<string, string>;
+export type Readings = Record<string, string>;
 
 export function stateInTable(text: string, { id, reference }: Pick<Sample, "id" | "reference">): string {
   const lines = text.split("\n");
@@ -41,33 +48,49 @@ export async function readCommands(devnet: TestDevnet, kind: StateCase, sample: 
   };
 }
 
+/** An inbox item has no badge, but its action and its text imply a state. */
+export async function inboxDisagreements(devnet: TestDevnet, kind: StateCase, { id, state }: Sample) {
+  const disagreements: string[] = [];
+  for (const [reader, text, ...labels] of kind.inbox ?? []) {
+    const { items } = await readInbox(await devnet.actors.as(reader));
+    const own = items.filter((it) => it.record === id).map((it) => `${it.action}: ${it.otherwise}`);
+    if (own.some((it) => it.includes(text)) === labels.includes(state.badge[0])) continue;
+
+    disagreements.push(`"${text}" is for ${labels.join(" or ")}, but ${reader} has [${own.join(" ")}]`);
+  }
+  return disagreements;
+}
+
 /** The first badge in an element of a page. In a table's row, only the status column counts. */
-async function firstBadge(screen: Screen, path: string, selector: string): Promise<string | undefined> {
+async function firstBadge(screen: Screen, path: string, selector: string): Promise<string> {
   await screen.show(h(Pages, {}), path);
   const element = screen.body.querySelector(selector);
   const headers = [...(element?.closest("table")?.querySelectorAll("thead th") ?? [])];
   const cell = element?.children[headers.findIndex((it) => it.textContent === "Status")];
-  return (cell ?? element)?.querySelector(".badge")?.textContent;
+  return (cell ?? element)?.querySelector(".badge")?.textContent ?? MISSING;
 }
 
 export async function readPages(screen: Screen, path: string, kind: StateCase, { id, status }: Sample) {
-  const link = `a[href$="${id}"]`;
-  const readings: Readings = {
-    header: (await firstBadge(screen, recordHref(id), ".page-header")) ?? MISSING,
-  };
+  const readings: Readings = { header: await firstBadge(screen, recordHref(id), ".page-header") };
 
   const { list = `/lists/${path}?role=any&status=${kind.hasNoLinks ? status : "any"}` } = kind;
   if (list !== false) {
-    readings["row"] =
-      (await firstBadge(
-        screen,
-        list,
-        kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(${link})`,
-      )) ?? MISSING;
+    const row = kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(a[href$="${id}"])`;
+    readings["row"] = await firstBadge(screen, list, row);
   }
+  return readings;
+}
 
-  // Home has only the records that need attention.
-  const home = kind.home && (await firstBadge(screen, `/home?show=${kind.home}`, `.home-row:has(${link})`));
-  if (home) readings["home"] = home;
+/** What each dashboard says. A dashboard has only the records that need attention. */
+export async function readHome(screen: Screen, kind: StateCase, { id }: Sample): Promise<Readings> {
+  const readings: Readings = {};
+  for (const dashboard of kind.home?.dashboards ?? []) {
+    await screen.show(h(Pages, {}), `/home?show=${dashboard}`);
+    const row = screen.body.querySelector(`.home-row:has(a[href$="${id}"])`);
+    if (row === null) continue;
+
+    const badges = [...row.querySelectorAll(".badge")].map((it) => it.textContent);
+    readings[`home ${dashboard}`] = badges.find((it) => it !== EXPIRY_NOTICE) ?? kind.normalLabel ?? MISSING;
+  }
   return readings;
 }
