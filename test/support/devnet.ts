@@ -12,6 +12,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { genesisDomains, genesisParameter } from "@touchmark/client";
+import { must } from "@touchmark/core";
 import {
   Actors,
   createDevnet,
@@ -133,12 +134,14 @@ export class TestDevnet {
   }
 
   /** Moves a faked clock in steps, with a block after each. L-54: a single long gap would postpone deadlines. */
-  advanceClock(ms: number): void {
-    this.chain?.runTimers();
+  async advanceClock(ms: number): Promise<void> {
+    const chain = must(this.chain, "a chain in this process");
+    chain.runTimers();
     for (let left = ms; left > 0; left -= CLOCK_STEP_MS) {
       vi.setSystemTime(Date.now() + Math.min(left, CLOCK_STEP_MS));
-      this.chain?.runTimers();
+      chain.runTimers();
     }
+    await chain.waitForIndex();
   }
 
   /** Like `startInProcess`, with the service that gives the web app the participants' keys. */

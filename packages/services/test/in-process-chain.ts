@@ -63,6 +63,7 @@ interface Submitted {
   readonly bytes: Uint8Array;
 }
 
+const INDEX_TIMEOUT_MS = 60_000;
 const TIMER_CHECK_INTERVAL_MS = 50;
 /** An idle chain adds a block at this interval, so that light clients do not reject its last block as stale. */
 const IDLE_INTERVAL = 30n * SECOND;
@@ -171,6 +172,11 @@ export class InProcessChain {
     let due: Nanos | undefined;
     do due = this.addBlock([]).nextTimerDue;
     while (due !== undefined && due <= now());
+  }
+
+  /** A request waits only briefly for the index, which is not enough after many blocks. */
+  async waitForIndex(): Promise<void> {
+    await this.index.reach(this.executor.store.height, INDEX_TIMEOUT_MS);
   }
 
   /** Replaces the API keys that the first validator accepts. */

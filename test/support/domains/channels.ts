@@ -19,7 +19,12 @@ export const channelsEndToEnd: EndToEndDomain = {
   // A disclosure needs a running channel.
   emptyLists: { disclosures: idToText("dscl", toId("dscl", new Uint8Array(ID_BYTES))) },
   stateCases: {
-channels: { viewer: "cy", command: "channel", listFlags: "--all", list: "/channels",
- notReached: { "They need a second chain that is running.": ["OPEN", "CLOSING", "CLOSED", "SETTLED"] } },
+    channels: {
+      viewer: "cy",
+      command: "channel",
+      listFlags: "--all",
+      list: "/channels",
+      notReached: { "They need a second chain that is running.": ["OPEN", "CLOSING", "CLOSED", "SETTLED"] },
+    },
   },
 };

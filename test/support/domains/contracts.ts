@@ -3,7 +3,9 @@ import { Amount, DAY, HOUR, idToText, must } from "@touchmark/core";
 import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import type { EndToEndDomain, RecordWriter } from "./domain.ts";
 
-const RENT = "--to cy --period-price 1 --period 1d --periods 30 --deposit 1 --arbiter arbiter --as mia";
+function rent(unit: string, period: string, periods: number): string {
+  return `trade contract create ${unit} --to cy --period-price 1 --period ${period} --periods ${periods} --deposit 1 --arbiter arbiter --as mia`;
+}
 
 /** Cy offers to rent out its unit. */
 async function addRecords({ send, until, order: { terms, units } }: RecordWriter): Promise<void> {
@@ -45,19 +47,30 @@ export const contractsEndToEnd: EndToEndDomain = {
   commandsWithoutRecords: ["trade contract show"],
   guide: "contracts",
   stateCases: {
-contracts: { viewer: "cy", command: "trade contract",
- inbox: [["mia", "contract.close", "Returned"], ["cy", "contract.return", "Awaiting return"], ["arbiter", "contract.rule", "Disputed"]],
- story: [
-  ["part create DRILL --as mia", "production job start DRILL --stock --quantity 3 --machine mia-printer --as mia", "production job finish DRILL --as mia", `trade contract create DRILL-1 ${RENT}`],
-  "trade contract cancel DRILL-1 --as mia",
-  [`trade contract create DRILL-1 ${RENT}`, "trade contract accept DRILL-1 --funds 3 --as cy"],
-  ["trade contract terminate DRILL-1 --as cy", "trade contract terminate DRILL-1 --as mia"],
-  "trade contract return DRILL-1 --as cy",
-  "dispute create --kind contract DRILL-1 --reason Bent --as mia",
-  "dispute rule --kind contract DRILL-1 --winner customer --reason Straight --as arbiter",
-  // The funds cover only the first period of one contract. The other contract has only one period.
-  [`trade contract create DRILL-2 ${RENT}`, "trade contract accept DRILL-2 --funds 1 --as cy",
-   `trade contract create DRILL-3 ${RENT.replace("--periods 30", "--periods 1")}`, "trade contract accept DRILL-3 --funds 1 --as cy"],
- ] },
+    contracts: {
+      viewer: "cy",
+      command: "trade contract",
+      inbox: [
+        ["mia", "contract.close", "Returned"],
+        ["cy", "contract.return", "Awaiting return"],
+        ["arbiter", "contract.rule", "Disputed"],
+      ],
+      story: [
+        [
+          "part create DRILL --as mia",
+          "production job start DRILL --stock --quantity 2 --machine mia-printer --as mia",
+          "production job finish DRILL --as mia",
+          rent("DRILL-1", "1d", 1),
+        ],
+        "trade contract cancel DRILL-1 --as mia",
+        [rent("DRILL-1", "10s", 1), "trade contract accept DRILL-1 --funds 1 --as cy"],
+        "wait 11s",
+        "trade contract return DRILL-1 --as cy",
+        "dispute create --kind contract DRILL-1 --reason Bent --as mia",
+        "dispute rule --kind contract DRILL-1 --winner customer --reason Straight --as arbiter",
+        // The funds cover only the first period.
+        [rent("DRILL-2", "1d", 30), "trade contract accept DRILL-2 --funds 1 --as cy"],
+      ],
+    },
   },
 };

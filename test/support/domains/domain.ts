@@ -21,6 +21,8 @@ type InboxClaim = readonly [reader: string, text: string, ...labels: string[]];
 interface StateDocument {
   /** The label that the printed document has, in any letter case. Undefined if it states none. */
   read(client: TaskClient, id: string): Promise<string | undefined>;
+  /** Limits the document to some records, by the fields of their JSON. */
+  includes?(fields: ReadonlyMap<string, unknown>): boolean;
   /** The labels of the states that the document does not state. */
   readonly omits: readonly string[];
 }
@@ -34,21 +36,28 @@ export interface StateCase {
   readonly listFlags?: string | false;
   /** The page that lists the records. The default is `/lists/PATH`. False if no list has a status column. */
   readonly list?: string | false;
+  /** The labels of the states whose records that page does not have. */
+  readonly listOmits?: readonly string[];
   /** The rows of that page link to other records, so the page is filtered by status instead. */
   readonly hasNoLinks?: boolean;
   /** The dashboards that show some of the records, and the labels that they must have shown by the end. */
-  readonly home?: { readonly dashboards: readonly string[]; readonly labels: readonly string[] };
+  readonly home?: {
+    readonly viewer?: string;
+    readonly dashboards: readonly string[];
+    readonly labels: readonly string[];
+  };
   /** The label of a state that a row on Home leaves out, because it is the normal one. */
   readonly normalLabel?: string;
   readonly inbox?: readonly InboxClaim[];
   readonly document?: StateDocument;
-  /** Compares only the story's latest record, because the node does not list it. */
-  readonly isUnlisted?: boolean;
+  /** Compares only the records that the story prints. */
+  readonly isStoryOnly?: boolean;
   /** Limits the case to some records, by the fields of their JSON. */
   includes?(fields: ReadonlyMap<string, unknown>): boolean;
   /**
    * The test compares the views after each step, which has one or more commands. In a command, `$FILE` is a new file.
    * `$` and the kind of an id, such as `$ordr`, is the id of that kind that a command has printed last.
+   * The line `wait 10s` moves the clock.
    */
   readonly story?: readonly (string | readonly string[])[];
   /** The labels that the records must reach beside those of the statuses, such as "Late". */

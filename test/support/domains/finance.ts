@@ -45,13 +45,21 @@ export const financeEndToEnd: EndToEndDomain = {
   tradeDemos: ["chain-finance"],
   guide: "finance",
   stateCases: {
-advances: { viewer: "mia", command: "finance advance", hasNoLinks: true,
- inbox: [["financier", "advance.fund", "Requested"]],
- story: [
-  ["order create Gear --maker mia --quantity 1 --price 5 --as cy", "order accept $ordr --as mia", ADVANCE],
-  "finance advance cancel $advn --as mia",
-  [ADVANCE, "finance advance accept $advn --as financier"],
-  "finance advance repay $advn --as mia",
- ] },
+    advances: {
+      viewer: "mia",
+      command: "finance advance",
+      hasNoLinks: true,
+      inbox: [["financier", "advance.fund", "Requested"]],
+      story: [
+        [
+          "order create Gear --maker mia --quantity 1 --price 5 --as cy",
+          "order accept $ordr --as mia",
+          ADVANCE,
+        ],
+        "finance advance cancel $advn --as mia",
+        [ADVANCE, "finance advance accept $advn --as financier"],
+        "finance advance repay $advn --as mia",
+      ],
+    },
   },
 };

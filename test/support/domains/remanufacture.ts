@@ -29,15 +29,28 @@ export const remanufactureEndToEnd: EndToEndDomain = {
   partyLists: { "core-deposits": "carol" },
   guide: "remanufacture",
   stateCases: {
-"core-deposits": { viewer: "carol", command: "service core", hasNoLinks: true,
- inbox: [["carol", "core.return", "Waiting for a used unit"], ["mia", "core.review", "Returned"], ["arbiter", "core.rule", "With the arbiter"]],
- story: [
-  ["part create PUMP --as mia", "production job start PUMP --stock --quantity 2 --machine mia-printer --as mia", "production job finish PUMP --as mia",
-   "unit transfer PUMP-1 --to carol --as mia", "unit accept PUMP-1 --as carol", "unit repair PUMP-2 --warranty 30d --arbiter-fee 1 --as mia",
-   "unit transfer PUMP-2 --to carol --price 1 --core-deposit 1 --core-term 60d --as mia", "unit accept PUMP-2 --as carol",
-   "service core return PUMP-2 --core PUMP-1 --as carol"],
-  "dispute create --kind core PUMP-2 --reason Cracked --as mia",
-  "dispute rule --kind core PUMP-2 --refund --reason Whole --as arbiter",
- ] },
+    "core-deposits": {
+      viewer: "carol",
+      command: "service core",
+      hasNoLinks: true,
+      inbox: [
+        ["carol", "core.return", "Waiting for a used unit"],
+        ["mia", "core.review", "Returned"],
+      ],
+      story: [
+        [
+          "part create PUMP --as mia",
+          "production job start PUMP --stock --quantity 2 --machine mia-printer --as mia",
+          "production job finish PUMP --as mia",
+          "unit transfer PUMP-1 --to carol --as mia",
+          "unit accept PUMP-1 --as carol",
+          "unit repair PUMP-2 --warranty 30d --arbiter-fee 5 --as mia",
+          "unit transfer PUMP-2 --to carol --price 1 --core-deposit 1 --core-term 60d --as mia",
+          "unit accept PUMP-2 --as carol",
+          "service core return PUMP-2 --core PUMP-1 --as carol",
+        ],
+        "dispute create --kind core PUMP-2 --reason Cracked --as mia",
+      ],
+    },
   },
 };

@@ -37,7 +37,12 @@ async function addRecords({ world, api, send, until, order }: RecordWriter): Pro
 }
 
 function claimRepair(unit: string): string[] {
-  return [`unit transfer ${unit} --to cy --as mia`, `unit accept ${unit} --as cy`, `service record ${unit} --work repair --as cy`, `finance reward claim Hooks repair ${unit} --as cy`];
+  return [
+    `unit transfer ${unit} --to cy --as mia`,
+    `unit accept ${unit} --as cy`,
+    `service record ${unit} --work repair --as cy`,
+    `finance reward claim Hooks repair ${unit} --as cy`,
+  ];
 }
 
 export const rewardsEndToEnd: EndToEndDomain = {
@@ -62,14 +67,21 @@ export const rewardsEndToEnd: EndToEndDomain = {
   tradeDemos: ["rewards"],
   guide: "rewards",
   stateCases: {
-rewards: { viewer: "alice", command: "finance reward" },
-"reward-claims": { viewer: "cy",
- inbox: [["ivo", "reward.decide", "Pending"]],
- story: [
-  ["finance reward create Hooks --budget 1 --currency EUR --cap 1 --repair 0.10 --attestor ivo --ends 30d --as alice",
-   "part create HOOK --as mia", "production job start HOOK --stock --quantity 2 --machine mia-printer --as mia", "production job finish HOOK --as mia",
-   ...claimRepair("HOOK-1"), "finance reward accept HOOK-1 --as ivo"],
-  [...claimRepair("HOOK-2"), "finance reward reject HOOK-2 --reason Unseen --as ivo"],
- ] },
+    rewards: { viewer: "alice", command: "finance reward" },
+    "reward-claims": {
+      viewer: "cy",
+      inbox: [["ivo", "reward.decide", "Pending"]],
+      story: [
+        [
+          "finance reward create Hooks --budget 1 --currency EUR --cap 1 --repair 0.10 --attestor ivo --ends 30d --as alice",
+          "part create HOOK --as mia",
+          "production job start HOOK --stock --quantity 2 --machine mia-printer --as mia",
+          "production job finish HOOK --as mia",
+          ...claimRepair("HOOK-1"),
+          "finance reward accept HOOK-1 --as ivo",
+        ],
+        [...claimRepair("HOOK-2"), "finance reward reject HOOK-2 --reason Unseen --as ivo"],
+      ],
+    },
   },
 };

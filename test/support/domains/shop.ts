@@ -11,7 +11,15 @@ export const shopEndToEnd: EndToEndDomain = {
   publicLists: ["rate-cards"],
   commandsWithoutRecords: ["order mark-made", "order quote"],
   stateCases: {
-"rate-cards": { viewer: "mia", list: "/lists/rate-cards?role=everyone",
- story: [["trade card set --process Milling --town Leipzig --country DE --material Brass=0.30:yellow --shipping DE=4.90:2d --tax 19% --as mia", "trade card withdraw Milling --as mia"]] },
+    "rate-cards": {
+      viewer: "mia",
+      list: "/lists/rate-cards?role=everyone",
+      story: [
+        [
+          "trade card set --process Milling --town Leipzig --country DE --material Brass=0.30:yellow --shipping DE=4.90:2d --tax 19% --as mia",
+          "trade card withdraw Milling --as mia",
+        ],
+      ],
+    },
   },
 };

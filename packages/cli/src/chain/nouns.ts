@@ -130,13 +130,18 @@ async function readPermittedEntry(session: Session, light: LightClient | undefin
 }
 
 /** Undefined for a kind of record that has no status. */
-async function statusText(id: string, json: Json): Promise<string | undefined> {
+async function statusText(session: Session, id: string, json: Json): Promise<string | undefined> {
   const entity = entityOfId(id)?.entity;
   const rule = entity && (await findStateRule(entity));
   if (entity === undefined || rule === undefined) return undefined;
 
   const record = fromJson(entity.value, json);
-  return isRejection(record) ? undefined : stateText(rule.of(record));
+  if (isRejection(record)) return undefined;
+
+  // Only a client with a genesis can read the other records on which a state depends.
+  const { read } = rule;
+  if (read === undefined || (await session.trusted()) === undefined) return stateText(rule.of(record));
+  return stateText(await withInvocation(session, {}, ({ client }) => read(client, record, id)));
 }
 
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
@@ -167,7 +172,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id, ...counters, warnings });
   const fields = await readable(session, shape, record, isCurrencyCode(id) ? id : undefined);
-  const status = isPublicPart ? undefined : await statusText(id, record);
+  const status = isPublicPart ? undefined : await statusText(session, id, record);
   out.details(status === undefined ? fields : { ...objectOf(fields), status });
 
   if (isPublicPart) {
@@ -294,6 +299,16 @@ function periodOf(query: Pick<ListOptions, "since" | "until">) {
   };
 }
 
+/** The rows of a list without declared columns, with the state that their kind's rule gives. */
+async function withStates(entity: Entity, rows: readonly Row[], records: readonly unknown[]) {
+  const rule = await findStateRule(entity);
+  return rows.map((row, at): Row => {
+    const item = records[at];
+    const state = item instanceof Object && "record" in item ? rule?.of(item.record) : undefined;
+    return state?.isException ? { ...row, status: stateText(state) } : row;
+  });
+}
+
 async function printPage(
   session: Session,
   entity: ListedEntity,
@@ -308,8 +323,9 @@ async function printPage(
     list && !isJson
       ? await declaredTable(session, list.columns, page.records, page.items)
       : { headers: columns, rows: await readableRows(session, entity, page.items) };
+  const shown = list || isJson ? rows : await withStates(entity, rows, page.records);
 
-  const table = await withWarnings(session, rows, ids);
+  const table = await withWarnings(session, shown, ids);
   const counted = counterColumnsOf(page.items);
   out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
 }

@@ -142,6 +142,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     cards: [
       listCard("Next certificates to expire", "certificates", {
         ...EXPIRES,
+        hasState: true,
         empty: "None of your certificates is due to expire.",
         links: { "All certificates": "/lists/certificates" },
       }),

@@ -19,7 +19,7 @@ import { DAY_MS } from "../domains/payments/earnings-summary.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { MEASURES } from "../records/measures.ts";
 import { recordPath } from "../records/record-link.tsx";
-import { RecordState, RecordStatus } from "../records/record-status.tsx";
+import { RecordException, RecordState, RecordStatus } from "../records/record-status.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -189,6 +189,7 @@ function Row({ row, when, hasState, urgency, action }: ListOptions & { readonly 
         <div class="row">
           <a href={recordPath(record)}>{name ? <bdi>{name}</bdi> : (product ?? "Details")}</a>
           {hasState && <RecordState id={record} revision={`${isUrgent} ${quantity?.value}`} />}
+          {status === "OPEN" && <RecordException id={record} />}
           {status && status !== "OPEN" && <RecordStatus id={record} status={status} />}
           <WarningBadges of={record} />
           {isUrgent && urgency && <Badge tone="warning">{urgency}</Badge>}

@@ -10,6 +10,12 @@ export function RecordState({ id, revision }: { readonly id: string; readonly re
   return <StateBadge state={valueOfLoad(load)} />;
 }
 
+/** Shows nothing in the record's normal state. */
+export function RecordException({ id }: { readonly id: string }) {
+  const state = valueOfLoad(useRead((client) => readRecordState(client, id), [id]));
+  return <StateBadge state={state?.isException ? state : undefined} />;
+}
+
 /** For a row that has only the status of its record, or of a whole batch. */
 export function RecordStatus({ id, status }: { readonly id: string; readonly status: string }) {
   const load = useLoad(() => stateOfStatus(id, status), [id, status]);

@@ -133,7 +133,7 @@ export class Screen {
     });
   }
 
-  private async signIn(client: TaskClient): Promise<void> {
+  async signIn(client: TaskClient): Promise<void> {
     const id = await client.me();
     const { name = "", roles } = await client.require(participants, id);
     const me = {

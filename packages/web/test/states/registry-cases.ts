@@ -17,13 +17,9 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
     viewer: "registrar",
     command: "participant",
     listFlags: "--limit 200",
-    list: "/lists/participants?role=everyone&q=noor",
-    includes: (it) => it.get("name") === "noor",
-    story: ["participant suspend noor --as registrar", ["participant reinstate noor --as registrar", "participant close --as noor"]],
-    notReached: {
-      "They need an application to a registrar's server.": ["UNVERIFIED", "ADMITTED"],
-      "Only the community fund has it, and the list of participants leaves the fund out.": ["FUND"],
-    },
+    list: "/lists/participants?role=everyone",
+    story: ["participant close --as carl", "governance proposal create suspend noor --as operator-0"],
+    notReached: { "They need an application to a registrar's server.": ["UNVERIFIED", "ADMITTED"] },
   },
   // Its list has only the pending requests.
   approvals: {
@@ -39,7 +35,7 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
     command: "participant credential",
     listFlags: false,
     list: false,
-    isUnlisted: true,
+    isStoryOnly: true,
     story: [
       "participant credential create mia $FILE --type VAT --expires 9d --as registrar",
       "participant credential revoke $cred --as registrar",
@@ -50,7 +46,10 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
     command: "certification standard",
     list: "/lists/standards?role=everyone",
     story: [
-      ["certification standard create AM-2 --document $FILE --as bureau", "certification standard revise AM-2 --document $FILE --as bureau"],
+      [
+        "certification standard create AM-2 --document $FILE --as bureau",
+        "certification standard revise AM-2 --document $FILE --as bureau",
+      ],
       "certification standard retire AM-2 --as bureau",
     ],
   },
@@ -60,34 +59,51 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
     listFlags: "--of certifier",
     home: { dashboards: ["certifier"], labels: ["Active", "Suspended"] },
     story: [
-      ["certification standard create AM-1 --document $FILE --as bureau", `${ACCREDIT} --as bureau`, "certification accreditation suspend $accr --reason Review --as bureau"],
-      ["certification accreditation revoke $accr --reason Review --as bureau", `${ACCREDIT} --valid-for 1h --as bureau`],
+      [
+        "certification standard create AM-1 --document $FILE --as bureau",
+        `${ACCREDIT} --as bureau`,
+        "certification accreditation suspend $accr --reason Review --as bureau",
+      ],
+      [
+        "certification accreditation revoke $accr --reason Review --as bureau",
+        `${ACCREDIT} --valid-for 1h --as bureau`,
+      ],
     ],
   },
   programmes: {
     viewer: "sue",
     command: "certification programme",
-    home: { dashboards: ["certifier"], labels: ["Active", "Suspended"] },
+    home: { viewer: "certifier", dashboards: ["certifier"], labels: ["Active", "Suspended"] },
     story: [
       startProgramme("PETG"),
       "certification programme suspend PETG --reason Damp --as certifier",
       "certification programme revoke PETG --reason Damp --as certifier",
-      [...startProgramme("ASA", "--valid-for 1h"), "certification programme create PA6 --standard DEV-1 --capacity 5kg --valid-for 1h --as sue"],
+      [
+        ...startProgramme("ASA", "--valid-for 1h"),
+        "certification programme create PA6 --standard DEV-1 --capacity 5kg --valid-for 1h --as sue",
+      ],
     ],
   },
   audits: {
     viewer: "auditor",
     command: "certification audit",
     home: { dashboards: ["certifier"], labels: ["Passed", "Failed"] },
-    story: [["certification programme create TPU --standard DEV-1 --capacity 5kg --as sue", "certification audit create TPU --verdict fail --report $FILE --as auditor"]],
+    story: [
+      [
+        "certification programme create TPU --standard DEV-1 --capacity 5kg --as sue",
+        "certification audit create TPU --verdict fail --report $FILE --as auditor",
+      ],
+    ],
   },
   certificates: {
     viewer: "certifier",
     command: "certification certificate",
-    home: { dashboards: ["certifier"], labels: [] },
-    normalLabel: "Valid",
+    home: { dashboards: ["certifier"], labels: ["Issuer lost its accreditation"] },
     story: [
-      [`${CERTIFY_PRINTER} --as certifier`, "certification certificate revoke $cert --reason Error --as certifier"],
+      [
+        `${CERTIFY_PRINTER} --as certifier`,
+        "certification certificate revoke $cert --reason Error --as certifier",
+      ],
       "certification certificate create machine max-printer --standard DEV-1 --verdict fail --as certifier",
       [
         "certification standard create AM-3 --document $FILE --as bureau",
@@ -103,16 +119,26 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
     viewer: "sue",
     command: "part",
     list: "/parts",
-    isUnlisted: true,
+    isStoryOnly: true,
     story: ["part create RIVET --as sue", "part retire RIVET --as sue"],
-    notReached: { "Only a design has them, and this case compares the views of parts.": ["UNLISTED", "CONTESTED"] },
+    notReached: {
+      "Only a design has them, and this case compares the views of parts.": ["UNLISTED", "CONTESTED"],
+    },
   },
-  kits: { viewer: "otto", command: "design kit", list: "/lists/kits?role=everyone", story: ["design kit retire $kit --as otto"] },
+  kits: {
+    viewer: "otto",
+    command: "design kit",
+    list: "/lists/kits?role=everyone",
+    story: ["design kit retire $kit --as otto"],
+  },
   licences: {
     viewer: "mia",
     command: "design licence",
     story: [
-      ["design create $FILE --title Cam --price 1 --policy licensed --as ada", "design licence grant Cam --to mia --quantity 5 --as ada", "design licence revoke Cam --holder mia --as ada"],
+      [
+        "design licence grant Cam --to mia --quantity 5 --as ada",
+        "design licence revoke Cam --holder mia --as ada",
+      ],
       "design licence grant Cam --to mia --quantity 5 --valid 1h --as ada",
     ],
   },
@@ -126,13 +152,23 @@ export const REGISTRY_CASES: Readonly<Record<string, StateCase>> = {
   requests: {
     viewer: "cy",
     notReached: {
-      "They need a file without custodians, or a paid file and a challenge.": ["WAITING", "RELEASED", "PENDING", "CHALLENGED", "CONFIRMED", "REFUNDED"],
+      "They need a file without custodians, or a paid file and a challenge.": [
+        "WAITING",
+        "RELEASED",
+        "PENDING",
+        "CHALLENGED",
+        "CONFIRMED",
+        "REFUNDED",
+      ],
     },
   },
   proposals: {
     viewer: "operator-0",
     command: "governance proposal",
     story: ["governance proposal create set dailyBudgetMiB 16777216 --as operator-0"],
-    notReached: { "The only validator passes its own proposal at once.": ["OPEN", "REJECTED", "VETOED"], "It needs an action that becomes invalid during the delay.": ["FAILED"] },
+    notReached: {
+      "The only validator passes its own proposal at once.": ["OPEN", "REJECTED", "VETOED"],
+      "It needs an action that becomes invalid during the delay.": ["FAILED"],
+    },
   },
 };

@@ -1,7 +1,7 @@
 /** Reads what each view says about one record. The pages are the app's own, and the commands are the CLI's own. */
 import { shortIdText } from "@touchmark/client/text";
-import type { ShownState } from "@touchmark/tasks/internal/reads";
 import { readInbox } from "@touchmark/tasks/internal/overview";
+import type { ShownState } from "@touchmark/tasks/internal/reads";
 import { h } from "preact";
 import type { TestDevnet } from "../../../../test/support/devnet.ts";
 import type { StateCase } from "../../../../test/support/domains/domain.ts";
@@ -21,6 +21,7 @@ export interface Sample {
   readonly status: string;
   /** What its kind's rule gives. */
   readonly state: ShownState;
+  readonly hasDocument: boolean;
   /** Identifies its row in a table that shows no ids. */
   readonly reference: string | undefined;
 }
@@ -70,11 +71,16 @@ async function firstBadge(screen: Screen, path: string, selector: string): Promi
   return (cell ?? element)?.querySelector(".badge")?.textContent ?? MISSING;
 }
 
-export async function readPages(screen: Screen, path: string, kind: StateCase, { id, status }: Sample) {
+export async function readPages(
+  screen: Screen,
+  path: string,
+  kind: StateCase,
+  { id, status, state }: Sample,
+) {
   const readings: Readings = { header: await firstBadge(screen, recordHref(id), ".page-header") };
 
   const { list = `/lists/${path}?role=any&status=${kind.hasNoLinks ? status : "any"}` } = kind;
-  if (list !== false) {
+  if (list !== false && !kind.listOmits?.includes(state.badge[0])) {
     const row = kind.hasNoLinks ? ".list-rows tbody tr, .list-rows li" : `tr:has(a[href$="${id}"])`;
     readings["row"] = await firstBadge(screen, list, row);
   }

@@ -145,14 +145,14 @@ export function batchState(stock: readonly Lot[]): ShownState {
 }
 
 /** Why a lot may be unfit for use whatever its status, such as "Recalled". */
-export function lotCaution(
+export function lotCautions(
   lot: Pick<Lot, "bestBefore">,
   warnings: readonly Warning[],
   now: Nanos,
-): string | undefined {
+): readonly string[] {
   const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
   if (isExpired(lot, now)) labels.add("Expired");
-  return [...labels].join(", ") || undefined;
+  return [...labels];
 }
 
 export const lotList = entityList(lots, {

@@ -14,7 +14,7 @@ import { describeWarning, readWarnings } from "../../records/warnings.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { PartnerList } from "../../shared/files/partner-list.ts";
-import { BATCH_STATUSES, lotCaution, lotState, quantityAtHand, shownLotStatus, totalsOf } from "./lists.ts";
+import { BATCH_STATUSES, lotCautions, lotState, quantityAtHand, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
 import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
@@ -106,11 +106,13 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     inStock: whole?.isComplete ? totalsOf(whole.stock.map((it) => it.record)) : undefined,
     /** Absent if this lot has all of the batch's stock, and none is missing. */
     whole: hasOtherLots || hasMissingGoods ? whole : undefined,
-    caution: lotCaution(lot, warnings, client.now()),
+    cautions: lotCautions(lot, warnings, client.now()),
   };
 }
 
-function describeLeft({ stock, inStock, totals }: Awaited<ReturnType<typeof readLot>>): string | undefined {
+type LotPage = Awaited<ReturnType<typeof readLot>>;
+
+function describeLeft({ stock, inStock, totals }: LotPage): string | undefined {
   if (stock === undefined) return undefined;
   if (inStock === undefined) return "in this lot alone, because the node cannot list the whole batch";
   const notes = [
@@ -151,6 +153,23 @@ const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["r
     .optional(),
 }));
 
+function batchStatus({ stock, whole, inStock }: LotPage) {
+  return whole && inStock ? inStock.status : stock && shownLotStatus(stock);
+}
+
+/** The lots of a batch expire together, so this lot decides even if another one holds the stock. */
+function batchException(page: LotPage) {
+  if (page.stock === undefined || batchStatus(page) !== "OPEN") return undefined;
+  const { badge, isException } = lotState.of({ ...page.stock, status: "OPEN" });
+  return isException ? badge : undefined;
+}
+
+/** The cautions that the state does not already show. */
+function otherCautions(page: LotPage): string | undefined {
+  const [label] = batchException(page) ?? [];
+  return page.cautions.filter((it) => it !== label).join(", ") || undefined;
+}
+
 export const showLot = read({
   name: "production.lot.show",
   summary: "Show a whole batch, with its totals, its inputs and where you bought it",
@@ -171,11 +190,7 @@ export const showLot = read({
     return {
       id: out.text("Lot", (it) => idToText("lot", it.id)).only("text", "json"),
       record: out.raw(lots.value, (it) => it.stock),
-      status: out
-        .status(BATCH_STATUSES, ({ stock, whole, inStock }) =>
-          whole && inStock ? inStock.status : stock && shownLotStatus(stock),
-        )
-        .note((it) => it.caution),
+      status: out.status(BATCH_STATUSES, batchStatus, batchException).note((it) => otherCautions(it)),
       part: out.reference("Part", "vers", (it) => it.batch?.version),
       material: out.text("Material", (it) => (it.batch ? undefined : it.lot.class)),
       gtin: out.text("GTIN", (it) => it.label?.gtin),
