@@ -136,7 +136,7 @@ export const GOODS_CASES: Readonly<Record<string, StateCase>> = {
         ...claimWarranty("BOLT-1"),
         "service warranty close BOLT-1 --as carol",
       ],
-      [...claimWarranty("BOLT-2"), "service warranty answer BOLT-2 --repair --note Mended --as mia"],
+      [...claimWarranty("BOLT-2"), "service warranty answer BOLT-2 --repair --note Repaired --as mia"],
       "service warranty close BOLT-2 --as carol",
       disputeWarranty("BOLT-3"),
       "dispute rule --kind warranty BOLT-3 --dismiss --reason Frost --as arbiter",

@@ -1,6 +1,6 @@
 /** Every view shows the state that the kind's rule gives. Each kind's case takes its records through their states. */
 import { idToText, must, toJson } from "@touchmark/core";
-import { catalog, type Entity } from "@touchmark/state";
+import { catalog, type Entity, hasColumns } from "@touchmark/state";
 import { findStateRule } from "@touchmark/tasks/internal/domains";
 import { stateText } from "@touchmark/tasks/internal/reads";
 import { readRecordState } from "@touchmark/tasks/internal/views";
@@ -115,7 +115,7 @@ beforeAll(async () => {
 
 /** The viewer's records, each with the fields of its JSON. */
 async function listRecords(entity: Entity, { viewer, listFlags, isStoryOnly }: StateCase) {
-  if (isStoryOnly) {
+  if (isStoryOnly || !hasColumns(entity)) {
     const ids = [...coverageOf(entity).storyIds];
     return ids.map((id) => ({ id, record: undefined, fields: new Map<string, unknown>() }));
   }
