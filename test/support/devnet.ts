@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { setTimeout as sleep } from "node:timers/promises";
 import { genesisDomains, genesisParameter } from "@touchmark/client";
-import { Height } from "@touchmark/core";
+import { Height, must } from "@touchmark/core";
 import {
   Actors,
   createDevnet,
@@ -52,6 +52,8 @@ type Access = "public" | "members";
 const POLL_INTERVAL_MS = 100;
 const NEW_BLOCK_TIMEOUT_MS = 120_000;
 const INDEX_LOCK_TIMEOUT_MS = 30_000;
+/** Just under the default of `outageGap`. */
+const CLOCK_STEP_MS = 299_000;
 const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
 /** The file in a devnet's home with the output of the command that prepared its chain. */
@@ -143,6 +145,17 @@ export class TestDevnet {
 
     const first = vi.spyOn(ChainReader.prototype, "first", "get").mockReturnValue(Height.of(2));
     onTestFinished(() => first.mockRestore());
+  }
+
+  /** Moves a faked clock in steps, with a block after each. L-54: a single long gap would postpone deadlines. */
+  async advanceClock(ms: number): Promise<void> {
+    const chain = must(this.chain, "a chain in this process");
+    chain.runTimers();
+    for (let left = ms; left > 0; left -= CLOCK_STEP_MS) {
+      vi.setSystemTime(Date.now() + Math.min(left, CLOCK_STEP_MS));
+      chain.runTimers();
+    }
+    await chain.waitForIndex();
   }
 
   /** Like `startInProcess`, with the service that gives the web app the participants' keys. */

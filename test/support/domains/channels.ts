@@ -24,7 +24,7 @@ export const channelsEndToEnd: EndToEndDomain = {
       command: "channel",
       listFlags: "--all",
       list: "/channels",
-      states: { PROPOSED: "Proposed" },
+      notReached: { "They need a second chain that is running.": ["OPEN", "CLOSING", "CLOSED", "SETTLED"] },
     },
   },
 };

@@ -3,6 +3,10 @@ import { Amount, DAY, HOUR, idToText, must } from "@touchmark/core";
 import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import type { EndToEndDomain, RecordWriter } from "./domain.ts";
 
+function rent(unit: string, period: string, periods: number): string {
+  return `trade contract create ${unit} --to cy --period-price 1 --period ${period} --periods ${periods} --deposit 1 --arbiter arbiter --as mia`;
+}
+
 /** Cy offers to rent out its unit. */
 async function addRecords({ send, until, order: { terms, units } }: RecordWriter): Promise<void> {
   const [price, zero] = [Amount.of(800), Amount.of(0)];
@@ -46,7 +50,27 @@ export const contractsEndToEnd: EndToEndDomain = {
     contracts: {
       viewer: "cy",
       command: "trade contract",
-      states: { OFFERED: "Offered", CANCELLED: "Cancelled" },
+      inbox: [
+        ["mia", "contract.close", "Returned"],
+        ["cy", "contract.return", "Awaiting return"],
+        ["arbiter", "contract.rule", "Disputed"],
+      ],
+      story: [
+        [
+          "part create DRILL --as mia",
+          "production job start DRILL --stock --quantity 2 --machine mia-printer --as mia",
+          "production job finish DRILL --as mia",
+          rent("DRILL-1", "1d", 1),
+        ],
+        "trade contract cancel DRILL-1 --as mia",
+        [rent("DRILL-1", "10s", 1), "trade contract accept DRILL-1 --funds 1 --as cy"],
+        "wait 11s",
+        "trade contract return DRILL-1 --as cy",
+        "dispute create --kind contract DRILL-1 --reason Bent --as mia",
+        "dispute rule --kind contract DRILL-1 --winner customer --reason Straight --as arbiter",
+        // The funds cover only the first period.
+        [rent("DRILL-2", "1d", 30), "trade contract accept DRILL-2 --funds 1 --as cy"],
+      ],
     },
   },
 };

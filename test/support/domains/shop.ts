@@ -14,7 +14,12 @@ export const shopEndToEnd: EndToEndDomain = {
     "rate-cards": {
       viewer: "mia",
       list: "/lists/rate-cards?role=everyone",
-      states: { ACTIVE: "Taking orders" },
+      story: [
+        [
+          "trade card set --process Milling --town Leipzig --country DE --material Brass=0.30:yellow --shipping DE=4.90:2d --tax 19% --as mia",
+          "trade card withdraw Milling --as mia",
+        ],
+      ],
     },
   },
 };
