@@ -6,7 +6,8 @@ import { COMPILER_ENV } from "./release/checkout.ts";
 const HELP = `Usage: pnpm check
 
 Runs all static checks: types, formatting and lint, unused code and dependencies, the
-project rules (pnpm tidy), and accidental changes of ledger rules. Exits with 1 if any check fails.
+project rules (pnpm tidy), accidental changes of ledger rules, and whether docs/reference is
+current (pnpm reference). Exits with 1 if any check fails.
 Run pnpm format to apply automatic fixes.
 `;
 
@@ -29,6 +30,7 @@ const GATES: readonly Gate[] = [
   { name: "unused", command: join(BIN, "knip"), args: ["--treat-config-hints-as-errors"] },
   { name: "tidy", command: process.execPath, args: [join(ROOT, "scripts/tidy.ts")] },
   { name: "rules", command: process.execPath, args: [join(ROOT, "scripts/check-rules.ts")] },
+  { name: "reference", command: process.execPath, args: [join(ROOT, "scripts/reference.ts"), "--check"] },
 ];
 
 const ENV = { ...COMPILER_ENV, ...process.env };

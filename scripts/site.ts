@@ -1,7 +1,6 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { build, serve } from "vitepress";
-import { writeReference } from "./reference/write.ts";
 import { ROOT, siteFiles } from "./site/pages.ts";
 
 const HELP = `Usage: pnpm site [DIR]   builds the documentation site (default: into out/site)
@@ -16,7 +15,6 @@ const PROJECT = join(ROOT, "out/site-source");
 
 function writeProject(): void {
   rmSync(PROJECT, { recursive: true, force: true });
-  writeReference(ROOT);
   const wanted = new RegExp(process.env["SITE_PAGES"] ?? "");
   for (const [path, content] of siteFiles()) {
     if (path.endsWith(".md") && !wanted.test(path)) continue;

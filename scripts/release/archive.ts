@@ -6,7 +6,6 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
 import { distinctPackages, licencesOf, readLicences } from "../licences.ts";
-import { writeReference } from "../reference/write.ts";
 import { ROOT, readManifest, run } from "./checkout.ts";
 import { copyNativePackages } from "./native-packages.ts";
 import { PACKAGES_DIRECTORY } from "./packages.ts";
@@ -95,7 +94,6 @@ export async function buildArchive(directory: string, previous: Release | undefi
   // A used checkout also has files that Git does not track, such as the data and keys of an example.
   const tracked = await run("git", ["ls-files", "-z", "--", ...FROM_CHECKOUT]);
   for (const it of tracked.split("\0").slice(0, -1)) cpSync(join(ROOT, it), join(root, it));
-  writeReference(root);
   await writePrograms(root, previous);
   const output = join(directory, `${name}-${process.platform}-${process.arch}`);
   cpSync(join(root, SBOM_FILE), `${output}.cdx.json`);

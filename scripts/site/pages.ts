@@ -15,7 +15,7 @@ export const RELATIVE_LINK = /(?<=\]\()(?!\w+:)([^)#\s]*)(#[^)\s]*)?(?=\))/g;
 const IMAGE = /\.(?:png|svg)$/;
 
 /** Paths from the root of the repository. */
-export function pagePaths(): readonly string[] {
+function pagePaths(): readonly string[] {
   return globSync(PAGE_PATTERNS, { cwd: ROOT }).map((it) => it.replaceAll("\\", "/"));
 }
 

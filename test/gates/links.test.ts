@@ -1,28 +1,38 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, globSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { expect, test } from "vitest";
-import { HOME_PAGE, pagePaths, RELATIVE_LINK, ROOT, readPage, slugOf } from "../../scripts/site/pages.ts";
+import { HOME_PAGE, RELATIVE_LINK, ROOT, readPage, slugOf } from "../../scripts/site/pages.ts";
 import { linesOf } from "../../scripts/tidy/tree.ts";
 
-/** `pnpm reference` generates these pages. */
-const GENERATED = /^docs\/reference\/(?:operations|visibility)\.md$/;
+const GIT_LIST_ARGS = ["ls-files", "--cached", "--others", "--exclude-standard", "-z"];
 
-const PAGES = pagePaths().filter((it) => !GENERATED.test(it));
+/** A fresh clone lacks the files that Git ignores, so a link to one is dead even if this checkout has the file. */
+const FILES = execFileSync("git", GIT_LIST_ARGS, { cwd: ROOT, encoding: "utf8" })
+  .split("\0")
+  .filter((it) => it !== "" && existsSync(join(ROOT, it)));
+
+const PAGES = FILES.filter((it) => it.endsWith(".md"));
 const LINKS = PAGES.flatMap((page) =>
   [...readPage(page).matchAll(RELATIVE_LINK)].map(([, path = "", fragment]) => ({
     page,
     target: path === "" ? page : posix.join(posix.dirname(page), path),
     fragment,
   })),
-).filter((it) => !GENERATED.test(it.target));
+);
+
+function isInClone(path: string): boolean {
+  const directory = posix.join(path, "/");
+  return FILES.includes(path) || FILES.some((it) => it.startsWith(directory));
+}
 
 function fragmentsOf(page: string): readonly string[] {
   return [...readPage(page).matchAll(/^#+ (.+)/gm)].map(([, heading = ""]) => `#${slugOf(heading)}`);
 }
 
-test("every relative link in the docs leads to a file", () => {
+test("every relative link in the docs leads to a file or directory of a fresh clone", () => {
   expect(LINKS).not.toEqual([]);
-  expect(LINKS.filter((it) => !existsSync(join(ROOT, it.target)))).toEqual([]);
+  expect(LINKS.filter((it) => !isInClone(it.target))).toEqual([]);
 });
 
 test("every link to a section leads to a heading", () => {

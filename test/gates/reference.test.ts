@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { registry } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { writeReference } from "../../scripts/reference/write.ts";
+import { checkReference, writeReference } from "../../scripts/reference/write.ts";
 import { writeFixture } from "./fixtures.ts";
 
 test("L-6 the generated reference lists every operation, timer and event, and the readers of routes", () => {
@@ -22,4 +22,13 @@ test("L-6 the generated reference lists every operation, timer and event, and th
   expect(section("A rival")).toContain("`creditRecords`");
   expect(section("An auditor")).toMatch(/^\| production \|.*`jobs`/m);
   expect(section("What stays visible")).toContain("Reviews");
+});
+
+test("the check reports a missing or changed page, with the command that fixes it", () => {
+  const root = writeFixture({});
+  expect(checkReference(root)).toHaveLength(2);
+
+  writeReference(root);
+  appendFileSync(join(root, "docs/reference/visibility.md"), "An edit by hand.\n");
+  expect(checkReference(root)).toEqual([expect.stringMatching(/visibility\.md .*`pnpm reference`/)]);
 });

@@ -8,7 +8,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 const program = await parser();
 
 function textsOf(...patterns: readonly string[]): readonly (readonly [path: string, text: string])[] {
-  const paths = globSync(patterns, { cwd: ROOT, exclude: ["**/node_modules/**", "docs/reference/**"] });
+  const paths = globSync(patterns, { cwd: ROOT, exclude: ["**/node_modules/**"] });
   return paths.map((it) => [it, readFileSync(join(ROOT, it), "utf8")]);
 }
 
