@@ -14,6 +14,8 @@ const EXAMPLE = "examples/name-registry";
 const PATHS = [
   ...LAYERED_PACKAGES.filter(isInChainLayer).map((it) => `packages/${it}`),
   EXAMPLE,
+  "docs/fair-order.md",
+  "docs/images/cost-and-gain.svg",
   "docs/spec/chain",
   "scripts/bundle-cache.ts",
   "scripts/summary-reporter.ts",

@@ -6,7 +6,8 @@ import { ROOT } from "./checkout.ts";
 const FILES = [
   "packages/{consensus,simulator}/README.md",
   "packages/consensus/spec/*.{md,qnt}",
-  "docs/glossary.md",
+  "docs/{fair-order,glossary}.md",
+  "docs/images/cost-and-gain.svg",
   "docs/start/researcher.md",
   "docs/guide/{capacity,forking-consensus,scenarios}.md",
   "docs/spec/chain/{agreement,lanes,mempool,order,recovery}.md",

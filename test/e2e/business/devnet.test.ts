@@ -93,8 +93,8 @@ describe("a new devnet", () => {
     await runGuide({ home: join(user.directory, ".touchmark/devnet") }, page);
   });
 
-  test("prints the maker's address and API key, and answers the README's curl call", async () => {
-    const [call = ""] = /^curl [^`]+/m.exec(readGuide("../../README.md")) ?? [];
+  test("prints the maker's address and API key, and answers the curl call of demos.md", async () => {
+    const [call = ""] = /^curl [^`]+/m.exec(readGuide("../demos.md")) ?? [];
     const script = call.replace(/:77(\d\d)/, (_, offset) => `:${portBase + Number(offset)}`);
     expect(devnet.output()).toContain(/http:\S+?\/v1/.exec(script)?.[0]);
     expect(devnet.output()).toContain(
@@ -105,9 +105,12 @@ describe("a new devnet", () => {
     await expect.poll(send, EVENTUALLY).toMatchObject({ task: "part.create", status: "succeeded" });
   });
 
-  test("runs the README's commands, whose paths are relative to the clone", async () => {
-    const lines = readGuide("../../README.md").match(/(?<=^npx -y pnpm touchmark )(?!devnet).+/gm) ?? [];
-    expect(lines).not.toEqual([]);
+  test("runs the commands of the README and demos.md, whose paths are relative to the clone", async () => {
+    const text = `${readGuide("../../README.md")}${readGuide("../demos.md")}`;
+    // Both pages publish the same file, which can be registered only once.
+    const lines = new Set(text.match(/(?<=^npx -y pnpm touchmark )(?!devnet).+/gm));
+    expect(lines).toContain("chain validators");
+
     for (const line of lines) {
       const words = [...line.matchAll(/"(.+?)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
       const args = words.map((it) => (it.includes("/") ? join(TOUCHMARK, "../..", it) : it));
