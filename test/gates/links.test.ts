@@ -15,11 +15,13 @@ const FILES = execFileSync("git", GIT_LIST_ARGS, { cwd: ROOT, encoding: "utf8" }
 const PAGES = FILES.filter((it) => it.endsWith(".md"));
 const HTML_LINK = /<(?:a href|img src)="(?!\w+:)([^"#]*)(#[^"]*)?"/g;
 const LINKS = PAGES.flatMap((page) =>
-  [RELATIVE_LINK, HTML_LINK].flatMap((it) => [...readPage(page).matchAll(it)]).map(([, path = "", fragment]) => ({
-    page,
-    target: path === "" ? page : posix.join(posix.dirname(page), path),
-    fragment,
-  })),
+  [RELATIVE_LINK, HTML_LINK]
+    .flatMap((it) => [...readPage(page).matchAll(it)])
+    .map(([, path = "", fragment]) => ({
+      page,
+      target: path === "" ? page : posix.join(posix.dirname(page), path),
+      fragment,
+    })),
 );
 
 function isInClone(path: string): boolean {
