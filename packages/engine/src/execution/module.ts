@@ -4,7 +4,8 @@
  * A module is a set of handlers, mostly operations and timers. An operation is one step of a signed transaction. A
  * timer is a call that a handler schedules for a later time, and has no sender. A handler reads and writes records,
  * moves money and emits events only through its `Context`. It rejects its input with a refusal, which is a code with
- * details. A fault is a bug in a handler, such as an exception. A node reports it as the refusal HANDLER_FAULT.
+ * details. A fault is a bug in a handler, such as an exception. A node reports it as the refusal HANDLER_FAULT, but
+ * stops for a `FatalError` or a fault in a critical timer.
  *
  * The declaration around `run` is also part of the rules. Before an operation runs, the engine checks `by`, `rights`
  * and `objects` against the signing key. That proves only that the key may act for the participant `ctx.acting`.

@@ -3,9 +3,10 @@
  * Consensus has already ordered the transaction, so it cannot be dropped. If it fails, its receipt holds a refusal.
  *
  * Admission is the set of checks that precede all operations, such as the validity period and the quota. The actor is
- * the signing key together with the participant that it acts for. Work is measured in quota units. The allowance is
- * the cost at which a transaction is stopped, and comes from its sender's quota and its company's part of the block.
- * An essential operation that is sent alone needs only one unit of quota to start, and the quota never stops it.
+ * the signing key together with the participant that it acts for. Work is measured in quota units. The allowance is the
+ * cost at which a transaction is stopped, and comes from its sender's quota and its company's part of the block. An
+ * operation that its `rights` mark as essential needs only one unit of quota to start if it is sent alone. The sender's
+ * quota then never stops it.
  *
  * These must stay true:
  *

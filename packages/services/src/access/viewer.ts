@@ -17,8 +17,9 @@
  * - Knowing the key is the only protection of a `label` record. `canSeeEntry` is therefore only for a key that the
  *   caller may already know. Lists and searches use `canList`, or they would give the keys away.
  * - A hidden record must get the same error as a missing one. Otherwise a caller could test which records exist.
- * - A viewer caches no decision, and uses the latest state also for old records and events. An event stream keeps one
- *   viewer for its whole life, and must stop showing a company's events once a staff role has ended.
+ * - The caller's identity and `seesEverything` are fixed at construction. All other access is decided from the latest
+ *   state, also for old records and events. An event stream keeps one viewer, and must stop showing a company's events
+ *   once a staff role has ended. The stream itself checks that its credentials are still valid.
  */
 
 import { Problem } from "@touchmark/api";

@@ -10,9 +10,9 @@
  *   id: 7.3   one "withheld" message, without data
  *   id: 7.4   the fourth event
  *
- * A subscriber is a cursor and a connection, with no queue. It reads one page of stored events in each of its payer's
- * turns, and pauses while the connection's buffer is full. Old and new events therefore take the same path, and a slow
- * client builds up no backlog in memory.
+ * A subscriber is a cursor and a connection, with no queue. It reads one page of stored events in each turn that the
+ * scheduler gives its client, and pauses while the connection's buffer is full. Old and new events therefore take the
+ * same path, and a slow client builds up no backlog in memory.
  *
  * What must stay true:
  * - A stream has no gaps. If the next height is pruned or cannot be read, the stream ends instead of skipping it.

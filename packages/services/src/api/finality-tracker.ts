@@ -5,8 +5,8 @@
  * The terms are:
  * - final height: the latest executed height that a quorum has certified, directly or through a later block. The chain
  *   database can be ahead of it, so a stored block is not necessarily final.
- * - horizon: the consensus time that a block has reached. A transaction is "past" once the final horizon has reached
- *   its `validUntil`, and no later block can include it.
+ * - horizon: the time up to which a block orders transactions. A transaction is "past" once the horizon of the final
+ *   height has reached its `validUntil`, and no later block can include it.
  * - TTL: the longest time for which a transaction is valid. It bounds the blocks that can contain the transaction.
  *
  * A past transaction is either final or expired. Reporting it as expired needs evidence that no block contains it: the
@@ -14,12 +14,14 @@
  * (`confirmsExpiry`).
  *
  * What must stay true:
- * - The final height never decreases.
+ * - The final height never decreases while this thread runs. After a crash, the node can start from a lower one.
  * - The filter of final txids only saves reads, since most submitted transactions are new. It may answer "perhaps" at
  *   any time, and does so for a while after a restart or a skipped block. A wrong "no" could report an executed
  *   transaction as expired.
  * - On each report, waiting requests get their outcomes before any of them expires. One block can both include a
  *   transaction and pass its `validUntil`.
+ * - `final` skips blocks and receipts that it cannot read, so a wait can end as "expired" for an executed transaction.
+ *   The caller must look up the receipt, and confirm the expiry, before it reports that.
  */
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
 import { byteAt, type Duration, Height, Nanos, type Txid } from "@touchmark/core";

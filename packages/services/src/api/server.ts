@@ -2,10 +2,11 @@
  * The HTTP server of the API thread. It builds the parts that handlers use, and takes each request through the limits
  * before its handler runs. The endpoints are declared in `@touchmark/api`, and `routes/table.ts` lists their handlers.
  *
- * A request passes these stages in order:
+ * A request for an API route passes these stages in order. A file of the web app needs only a slot and a turn.
  * 1. Admission, from the headers alone: access to a private channel, the expected chain, and a request slot.
  * 2. Fastify reads the body.
- * 3. After a crash, the request waits until the node has regained its earlier height. Status requests do not wait.
+ * 3. After a crash, the request waits until the node has regained its earlier height, or fails as busy. Status requests
+ *    do not wait.
  * 4. The request waits for its payer's turn in the scheduler.
  * 5. The body is decoded, a submission counts against the rate limit, and the caller is authenticated.
  * 6. The router checks the endpoint's visibility and the parameters, and runs the handler.
@@ -13,11 +14,12 @@
  * Three limits protect different resources. A slot bounds the requests and body bytes that an address has in progress,
  * and so the memory. The scheduler shares time among payers: a payer is a participant or an address, in a group such as
  * `submit` or `anonymous`. The rate limit counts transactions, whose cost to consensus this thread cannot measure. A
- * caller on the node's own host needs only a slot.
+ * caller on the node's own host skips the scheduler and the rate limit, but is authenticated like any other.
  *
  * What must stay true:
  * - A slot is taken before the body is read, and released once, also if the client disconnects. Each leaked slot would
- *   lower the limit of its address until the thread restarts.
+ *   lower the limit of its address until the thread restarts. A streamed response releases its slot when it starts, and
+ *   has its own limits.
  * - A remote request that is rejected before admission is still charged, or its connection is closed. Otherwise a
  *   client could make the node read bodies at no cost.
  * - Errors are thrown. A `Problem` reaches the client, and an unexpected error is reported only as INTERNAL.

@@ -7,15 +7,16 @@
  *   out.
  * - an outcome: a final block contains it, with a receipt that says whether the ledger executed or refused it.
  * - rejected: this node did not take it. `mayExecute` is false only if no node can ever accept these bytes.
- * - expired: the final blocks have passed its `validUntil`, and none of them contains it.
+ * - expired: the final blocks have passed its `validUntil`, and none of them contains it. An outcome with the refusal
+ *   EXPIRED has this status too.
  * - busy: the node had no capacity to take it or to check it. The client can send it again.
  *
  * What must stay true:
  * - There is one result for each transaction, in the order of the request.
  * - Sending the same bytes again is safe. A transaction that is already final gets its stored outcome.
  * - Only a final block gives an outcome. A block that is only executed has a result that no quorum has confirmed.
- * - "Expired" tells a client that it can sign a replacement, so a wrong one could make it pay twice. A node that has
- *   pruned a block which could contain the transaction answers OUTCOME_PRUNED instead.
+ * - "Expired" tells a client that it can sign a replacement, so a wrong one could make it pay twice. If the mempool
+ *   rejects a transaction as too old, and a pruned block could contain it, the result is OUTCOME_PRUNED instead.
  * - A wait for finality starts before the transactions go to the mempool, or it could miss their block.
  */
 import {

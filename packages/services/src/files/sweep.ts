@@ -11,7 +11,8 @@
  *    passes on the files that no peer has, so that overdue uploads are reported to the ledger.
  *
  * Deleting is the dangerous part, because a copy may be the last one. What must stay true:
- * - While the node is behind, a sweep deletes only blocked copies. The node may not know a copy's record yet.
+ * - While the node is behind, a sweep deletes only blocked copies and abandoned partial files. The node may not know a
+ *   copy's record yet.
  * - Copies are deleted only through `LocalCopies.sweeping`. A new record for the same bytes can appear during a step,
  *   and its owner does not upload a file that the node has reported as present.
  * - The store and the ledger are read in batches, because either can have more files than fit in memory.

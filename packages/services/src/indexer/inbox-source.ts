@@ -1,7 +1,8 @@
 /**
  * N-1070: the form in which a domain adds items to inboxes. An inbox lists what waits for a participant, such as an
- * invoice to pay. Its items are not stored. The index finds the records that may wait, and a rule computes their items
- * from the latest state and time. An item therefore disappears once its cause has gone, and nothing has to close it.
+ * invoice to pay. Its items are not stored. The index finds the records that may need the participant's attention, and
+ * a rule computes their items from the latest state and time. An item therefore disappears once its cause has gone, and
+ * nothing has to close it.
  *
  * The terms are:
  * - candidate: a record that may have items for the participant. A rule gives it any number of entries, which become
@@ -19,8 +20,8 @@
  * - A queue has every record for which its rule would give the participant an entry. An extra candidate only costs a
  *   read, but a missing one hides an item without any error.
  * - Rows are written when a record changes, and not when time passes. A condition on the time belongs in `entries`.
- * - The rule of a `recordSource` checks again that an entry is for this participant, because the row can be out of
- *   date.
+ * - In a `recordSource`, the rule's `entries` must itself check that an entry is for this participant. The row can be
+ *   out of date, and this file does not check it.
  */
 import type { InboxGroup } from "@touchmark/api";
 import { type Id, type IdKind, Nanos, toId } from "@touchmark/core";

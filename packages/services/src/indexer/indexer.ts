@@ -10,7 +10,7 @@
  * A session is one connection to the database, with three loops. One follows the blocks. The other two read the
  * metadata files of designs: one makes the first attempts and one the retries, so that retries do not delay new files.
  * When any loop ends, the session ends. The next session continues from the cursor in the database, or starts a rebuild
- * if one was requested, the schema has changed or the SQLite file is corrupt.
+ * if one was requested, the schema has changed, the SQLite file is corrupt or the index no longer fits the chain.
  *
  * What must stay true:
  * - A failure of the database ends only the session. The indexer retries until it is closed.

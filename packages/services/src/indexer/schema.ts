@@ -1,6 +1,6 @@
 /**
  * The tables of the index: the shared ones here, and those that each domain declares. docs/guide/index-database.md
- * describes their columns. One declaration serves SQLite and PostgreSQL.
+ * describes their columns. Apart from `design_terms`, one declaration serves SQLite and PostgreSQL.
  *
  * Most tables are of one of two kinds:
  * - Rows of records describe the present. They are replaced when their record changes, and come from the state, apart

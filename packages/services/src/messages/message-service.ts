@@ -14,7 +14,7 @@
  *
  * What must stay true:
  * - A validator checks every message itself, also one from another validator, which may be Byzantine.
- * - A message is on disk before it counts as a copy, and before a cursor passes it.
+ * - An accepted message is on disk before it counts as a copy, and before a cursor passes it.
  * - A cursor never returns to a message, so it must not pass one that was refused for a temporary reason: a ledger that
  *   is behind the peer's, a full disk, or a time that is still in the future here.
  */

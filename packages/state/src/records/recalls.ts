@@ -5,7 +5,7 @@
  * A notice is one lasting warning, such as a recall, a certifier's block or a failed inspection. All use the type
  * `Recall`, and differ in their `cause`. A subject is a record that a notice can apply to, and the source names the
  * first subjects. A mark says that one notice applies to one subject. A forward link leads from a subject to a record
- * that was made from it:
+ * that was made from it, or may contain it:
  *
  *   lot --> job --> unit        lot --> split or merged lot        version or machine --> job
  *

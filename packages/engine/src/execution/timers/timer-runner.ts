@@ -3,9 +3,10 @@
  * time, before each transaction and at the end of a block, until nothing is due or the block's timer budget is spent.
  *
  * A pausing timer is one with a `postpone` handler. It ends a period in which someone must respond. An outage is a gap
- * between two blocks that exceeds `outageGap`. After an outage or a voted pause, the affected pausing timers move:
- * each one, and the deadline in its record, is postponed by the time that was lost. A timer whose handler faults is
- * parked. It stays in the state but leaves the queue, until a vote or an upgrade retries all parked timers.
+ * between two blocks that exceeds `outageGap`. After an outage or a voted pause, the affected pausing timers move: each
+ * one, and the deadline in its record, is postponed by the time that was lost. A fault in a critical timer stops the
+ * node. Any other timer whose handler faults is parked. It stays in the state but leaves the queue, until a vote or an
+ * upgrade retries all parked timers.
  *
  * These must stay true:
  *

@@ -3,23 +3,27 @@
  *
  * A balance belongs to one account and one currency, and has a free and a held amount. A hold sets money aside for a
  * purpose, such as an order's escrow. That money stays in the held amount of the hold's payer until it is posted (paid
- * to someone) or released (returned to the payer). The hold's `owner` says what controls it, and need not be the payer.
+ * to someone), released (returned to the payer), moved to another hold or burnt. The hold's `owner` says what controls
+ * it, and need not be the payer.
  *
  *   free --takeHold--> held --postHold--> the payee's free amount
  *   free <-releaseHold-+
  *
  * These must stay true:
  *
- * - Money is conserved: a currency's supply equals all free and held money, plus the pools of channels. `debit`,
- *   `credit`, `creditHold`, `burnHold` and `changeSupply` each change only one side, so the caller must make the
- *   matching change in the same handler. Nothing here checks that it does.
+ * - Money is conserved: a currency's supply equals all free and held money, plus the pools. A pool is the money that is
+ *   locked here for use in a channel, which is a separate private chain. `debit`, `credit`, `creditHold`, `burnHold`
+ *   and `changeSupply` each break this equation, so the caller must restore it in the same handler. Nothing here checks
+ *   that it does.
  * - An account's held amount equals the sum of its holds. The node stops if it finds less than it must draw.
  * - An empty hold is deleted, so a record that keeps a hold's id must expect the hold to be gone.
  * - An operation debits only the participant that it acts for, or an account that governance controls. A sender could
- *   otherwise measure another's balance from refusals. Any other payer must fund a hold in advance.
+ *   otherwise measure another's balance from refusals. Any other payer must fund a hold in advance. A timer has no
+ *   sender, and may debit any account.
  *
  * Debiting free money requires an unpaused currency, an unfrozen account and, in a session or delegation, a sufficient
- * spending limit. Pauses and freezes do not affect credits or existing holds, so they never stop a payment from escrow.
+ * spending limit. `payCommitment` skips the limit, because its amount has already counted. Pauses and freezes do not
+ * affect credits or existing holds, so they never stop a payment from escrow.
  */
 
 import { Amount, assert, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";

@@ -12,14 +12,16 @@
  * record. An entry is one record in one list, with its sort key and the words that find it. A filter by kind, status or
  * role thus selects whole lists, and a change of status moves the record to other lists.
  *
- * With the access `label`, the reader knows the record but may not read it, like the seller of a lot that is now the
- * buyer's. Such a list has only the status and version that the record's `byLabel` allows.
+ * With the access `record`, the reader may read the record. With `label`, the reader knows the record but may not read
+ * it, like the seller of a lot that is now the buyer's. Such a list has only the status and version that the record's
+ * `byLabel` allows.
  *
  * What must stay true:
  * - A search checks each `record` entry against the latest state, but it trusts a `label` entry. A wrong `label` entry
  *   therefore reveals the record's id and name.
  * - Entries are written only when their record is indexed. Text that they copy from another record stays as it was
- *   until then. The words of a version's title are kept once, in `title_rows`, so a part can be renamed cheaply.
+ *   until then, except that an entry without a name gets its sort key when its version gets a title. The words of a
+ *   version's title are kept once, in `title_rows`, so a part can be renamed cheaply.
  */
 import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";

@@ -11,6 +11,8 @@
  *   source       acknowledge           proves that it was received, and ends it as DELIVERED
  *                or refund             proves that it can no longer be received, and returns the money
  *
+ * When a channel closes, the main chain ends its pending deposits as UNRESOLVED (closing.ts).
+ *
  * These must stay true:
  *
  * - The destination applies a transfer at most once, and only until its deadline by the destination's own time.

@@ -8,8 +8,8 @@
  *
  *   IN_TRANSIT, or QUARANTINED after a breach --> RECEIVED by the receiver, or TAKEN_BACK by the sender
  *
- * A shipment has no timer. Its deadline only decides when the sender can take it back without the receiver's consent,
- * and it can still be received afterwards. A reversal takes back a wrong despatch, and can happen before the deadline.
+ * A shipment has no timer. It can still be received after its deadline, which only decides when the sender can take it
+ * back. A reversal takes back a wrong despatch earlier, but after a handover it needs the receiver's consent.
  *
  * These must stay true:
  *

@@ -3,7 +3,8 @@
  *
  * A version can be a remix of parent versions. Its lineage is the version and all its ancestors. Each parent earns a
  * share of its child's income, in basis points (bps), but at least its minimum amount per unit (`minIn`). The parent
- * then pays its own parents in the same way. For example, B costs 100 and gives 20% to its parent A:
+ * then pays its own parents in the same way. Each ancestor also receives at least its `remixBps` of the price. For
+ * example, B costs 100 and gives 20% to its parent A:
  *
  *   A's minimum is 15:  A gets 20, B keeps 80
  *   A's minimum is 30:  A gets 30, B keeps 70

@@ -8,8 +8,8 @@
  *   DISPUTED, named arbiter --no ruling--> DISPUTED, backup --no ruling--> SETTLED for the received units
  *   DISPUTED --order.rule--> RULED --settlementDelay--> SETTLED as ruled
  *
- * The backup's term is extended, up to a limit, if it is no longer allowed to rule. Buyer and maker can agree on their
- * own settlement at any point, even after a ruling.
+ * If the backup is no longer allowed to rule, the term is extended up to a limit, and an eligible arbiter replaces it
+ * if there is one. Buyer and maker can agree on their own settlement at any point, even after a ruling.
  *
  * These must stay true:
  *

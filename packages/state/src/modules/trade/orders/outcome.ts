@@ -2,7 +2,8 @@
  * A-6, A-9: the possible outcomes of an order, and their amounts. settlement.ts then moves the money and the units.
  *
  * An outcome says which units are void, which means that the buyer does not pay for them. It also divides the maker's
- * earnings, the bond and the arbiter's fee. Every outcome has the type `Ruling`, even if no arbiter is involved:
+ * and the inspector's earnings, the bond and the arbiter's fee, and can waive the late penalty. Every outcome has the
+ * type `Ruling`, even if no arbiter is involved:
  *
  * - The pending outcome applies after a notice, which is the period in which the parties can still dispute it.
  * - Buyer and maker can agree on another outcome, or an arbiter can rule.
