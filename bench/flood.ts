@@ -1,6 +1,6 @@
 /** Floods each route of a node and of the integration server, and measures another client of the same server. */
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { Agent, request as httpRequest } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -283,8 +283,8 @@ async function floodBoth(devnet: WorldDevnet, context: Context): Promise<readonl
 
 async function run(context: Context): Promise<readonly Measured[]> {
   const { isTiny, validators, isWanted } = context;
-  const directory = mkdtempSync(join(tmpdir(), "flood-"));
-  const home = join(directory, "net");
+  using directory = mkdtempDisposableSync(join(tmpdir(), "flood-"));
+  const home = join(directory.path, "net");
   const flags = [
     "--demo",
     ...(INTEGRATION_FIGURES.some(isWanted) ? [] : ["--no-servers"]),
@@ -293,20 +293,16 @@ async function run(context: Context): Promise<readonly Measured[]> {
     "--validators",
     `${isTiny ? 1 : validators}`,
   ];
-  try {
-    const { url, stop } = await startDevnetWith(TOUCHMARK, home, flags, NODE_ENV);
-    const env = { ...process.env, TOUCHMARK_HOME: home, TOUCHMARK_NODE: url };
-    const attempt = async (line: string) => ({
-      out: (await promisify(execFile)(process.execPath, [TOUCHMARK, ...line.split(" ")], { env })).stdout,
-    });
-    const actors = new Actors(existingDevnet(home), new AbortController().signal);
-    return await withViewChanges(
-      () => metricsOf(home),
-      () => floodBoth({ home, url, actors, attempt }, context),
-    ).finally(stop);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const { url, stop } = await startDevnetWith(TOUCHMARK, home, flags, NODE_ENV);
+  const env = { ...process.env, TOUCHMARK_HOME: home, TOUCHMARK_NODE: url };
+  const attempt = async (line: string) => ({
+    out: (await promisify(execFile)(process.execPath, [TOUCHMARK, ...line.split(" ")], { env })).stdout,
+  });
+  const actors = new Actors(existingDevnet(home), new AbortController().signal);
+  return await withViewChanges(
+    () => metricsOf(home),
+    () => floodBoth({ home, url, actors, attempt }, context),
+  ).finally(stop);
 }
 
 function kindOf(bench: string, baselineLabel: string): FigureKind {

@@ -73,15 +73,11 @@ function execute(count: number): Promise<StepResult["roots"]> {
     executor.onFailure = fail;
     executor.onExecuted = ({ stateRoot, receiptsRoot }: ReportedRoots) => {
       if (receiptsRoot === undefined) throw new Error("The executor thread reported no receipts root.");
-      roots.push({ stateRoot: hexOf(stateRoot), receiptsRoot: hexOf(receiptsRoot) });
+      roots.push({ stateRoot: stateRoot.toHex(), receiptsRoot: receiptsRoot.toHex() });
       if (roots.length === count) done(roots);
     };
     for (const { block, bodies } of remaining.splice(0, count)) executor.execute(block, bodies);
   });
-}
-
-function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
 }
 
 function microsOf({ user, system }: NodeJS.CpuUsage): number {

@@ -91,7 +91,7 @@ class ReplayProcess {
 }
 
 function digestOf(hex: string) {
-  return toDigest(Buffer.from(hex, "hex"));
+  return toDigest(Uint8Array.fromHex(hex));
 }
 
 /** Returns each process's result when the last block is durable. */

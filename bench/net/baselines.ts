@@ -50,19 +50,14 @@ export async function withNetwork(
   options: LoadOptions = {},
 ): Promise<readonly Measured[]> {
   context.progress.step("Starting the validators");
-  const load = await Load.start({ nodes: context.validators, ...options });
-  const baselines = new Baselines(load.network.directory, context);
-  try {
-    const sizes = sizesOf(context);
-    await load.addSenders(sizes.senders);
-    return await withViewChanges(
-      () => metricsOf(load),
-      () => measure({ load, baselines, method: new Method(driverOf(load), sizes), sizes }),
-    );
-  } finally {
-    baselines.close();
-    await load.stop();
-  }
+  await using load = await Load.start({ nodes: context.validators, ...options });
+  using baselines = new Baselines(load.network.directory, context);
+  const sizes = sizesOf(context);
+  await load.addSenders(sizes.senders);
+  return await withViewChanges(
+    () => metricsOf(load),
+    () => measure({ load, baselines, method: new Method(driverOf(load), sizes), sizes }),
+  );
 }
 
 /** Measures baselines with two helper processes. */
@@ -162,5 +157,9 @@ export class Baselines {
     for (const child of this.children) child.kill();
     this.file.close();
     rmSync(this.path);
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 }

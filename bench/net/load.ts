@@ -144,6 +144,10 @@ export class Load {
     for (const signal of INTERRUPTIONS) process.off(signal, this.interrupted);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   /** Cleans up processes and directories when the benchmark is interrupted. */
   private readonly interrupted = (): void => {
     void this.stop().finally(() => process.exit(EXIT_INTERRUPTED));

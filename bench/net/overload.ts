@@ -118,14 +118,10 @@ export const overloadBench: Bench = {
     viewChangesKind("overload"),
   ],
   async run(context) {
-    const load = await Load.start({ nodes: context.isTiny ? 1 : context.validators });
-    try {
-      return await withViewChanges(
-        () => metricsOf(load),
-        () => measure(load, context),
-      );
-    } finally {
-      await load.stop();
-    }
+    await using load = await Load.start({ nodes: context.isTiny ? 1 : context.validators });
+    return await withViewChanges(
+      () => metricsOf(load),
+      () => measure(load, context),
+    );
   },
 };

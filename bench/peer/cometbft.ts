@@ -46,7 +46,7 @@ async function startValidator(program: string, flags: readonly string[]): Promis
 function initNetwork(program: string, flags: readonly string[], senders: number): readonly Account[] {
   const prng = new Prng(senders);
   const signers = Array.from({ length: senders }, () => drawSigner(prng, "ed25519"));
-  const input = JSON.stringify(signers.map((it) => Buffer.from(it.publicKey).toString("base64")));
+  const input = JSON.stringify(signers.map((it) => it.publicKey.toBase64()));
   const addresses = execFileSync(program, ["init", ...flags], {
     input,
     stdio: "pipe",

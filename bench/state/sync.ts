@@ -103,24 +103,20 @@ async function run(context: Context) {
     const chainOf = (node: number) => homePaths(created.homeOf(node)).chain;
     for (const it of created.validators.slice(1)) cpSync(chainOf(0), chainOf(it), { recursive: true });
   };
-  const load = await Load.start({ nodes, flags: FLAGS, prepare });
+  await using load = await Load.start({ nodes, flags: FLAGS, prepare });
   const { network } = load;
-  try {
-    await makeUnit(network);
-    await network.run("secret", "rotate", "--home", network.homeOf(0));
-    for (const it of network.validators.slice(1)) copySecret(network, it);
-    await Promise.all(network.validators.map((it) => network.kill(it, "SIGTERM")));
-    await network.startNodes(network.validators);
-    for (const it of network.validators) await load.submit(load.transfer(it), it);
-    const done = new AbortController();
-    const [measured] = await Promise.all([
-      rotateAndSync(load, buildMs, context).finally(() => done.abort()),
-      sendSteadily(load, nodes, done.signal, rate),
-    ]);
-    return measured;
-  } finally {
-    await load.stop();
-  }
+  await makeUnit(network);
+  await network.run("secret", "rotate", "--home", network.homeOf(0));
+  for (const it of network.validators.slice(1)) copySecret(network, it);
+  await Promise.all(network.validators.map((it) => network.kill(it, "SIGTERM")));
+  await network.startNodes(network.validators);
+  for (const it of network.validators) await load.submit(load.transfer(it), it);
+  const done = new AbortController();
+  const [measured] = await Promise.all([
+    rotateAndSync(load, buildMs, context).finally(() => done.abort()),
+    sendSteadily(load, nodes, done.signal, rate),
+  ]);
+  return measured;
 }
 
 function kindsOf(bench: string): readonly FigureKind[] {

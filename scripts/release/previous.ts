@@ -1,5 +1,5 @@
 /** N-376: builds an earlier release with its own scripts, lockfile and tools. */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest, run } from "./checkout.ts";
@@ -26,18 +26,15 @@ export async function buildPreviousRelease(release: Release, directory: string):
 async function build({ release, commit }: Release, directory: string): Promise<void> {
   console.log(`Building the previous release, ${release}`);
   // Outside the checkout, so that the build cannot find a package of this release.
-  const source = mkdtempSync(join(tmpdir(), "touchmark-previous-"));
-  try {
-    await run("git", ["archive", "--output", join(source, "source.tar"), commit]).catch((cause: unknown) => {
-      throw new Error(`This clone lacks commit ${commit} of ${release}. Run git fetch --unshallow.`, {
-        cause,
-      });
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "touchmark-previous-"));
+  const source = temporary.path;
+  await run("git", ["archive", "--output", join(source, "source.tar"), commit]).catch((cause: unknown) => {
+    throw new Error(`This clone lacks commit ${commit} of ${release}. Run git fetch --unshallow.`, {
+      cause,
     });
-    await run("tar", ["--extract", "--file", "source.tar"], source);
-    const pnpm = ["--yes", `--package=${readManifest(source).packageManager}`, "--", "pnpm"];
-    await run("npx", [...pnpm, "install", "--frozen-lockfile"], source);
-    await run("npx", [...pnpm, "release", "--programs", directory], source);
-  } finally {
-    rmSync(source, { recursive: true, force: true });
-  }
+  });
+  await run("tar", ["--extract", "--file", "source.tar"], source);
+  const pnpm = ["--yes", `--package=${readManifest(source).packageManager}`, "--", "pnpm"];
+  await run("npx", [...pnpm, "install", "--frozen-lockfile"], source);
+  await run("npx", [...pnpm, "release", "--programs", directory], source);
 }

@@ -61,9 +61,7 @@ function lockedDependencies(lockfile: string, name: string): readonly (readonly 
 const digestsByText = new Map<string, string>();
 
 function fileDigest(file: TreeFile): string {
-  const digest = digestsByText.get(file.text) ?? digestOf(canonicalCode(withoutProse(file)));
-  digestsByText.set(file.text, digest);
-  return digest;
+  return digestsByText.getOrInsertComputed(file.text, () => digestOf(canonicalCode(withoutProse(file))));
 }
 
 /** Another major version can change a result, for example through its tables of Unicode characters. */

@@ -72,7 +72,5 @@ function tokenize(text: string, path: string): readonly Token[] {
 const cache = new WeakMap<TreeFile, readonly Token[]>();
 
 export function tokensOf(file: TreeFile): readonly Token[] {
-  const tokens = cache.get(file) ?? tokenize(file.text, file.path);
-  cache.set(file, tokens);
-  return tokens;
+  return cache.getOrInsertComputed(file, () => tokenize(file.text, file.path));
 }

@@ -28,13 +28,9 @@ export function directorySpool(directory: string): Spool {
     async append(name, bytes) {
       createDirectory(directory);
       await removeAbandoned(directory);
-      const handle = await open(join(directory, name), "a", 0o600);
-      try {
-        for await (const chunk of bytes) await handle.appendFile(chunk);
-        await handle.sync();
-      } finally {
-        await handle.close();
-      }
+      await using handle = await open(join(directory, name), "a", 0o600);
+      for await (const chunk of bytes) await handle.appendFile(chunk);
+      await handle.sync();
     },
     async rename(from, to) {
       await rename(join(directory, from), join(directory, to));

@@ -14,7 +14,7 @@ const SQLITE_BUSY = 5;
  * Takes the lock at `path`, or returns undefined if another process holds it. The operating system releases
  * the lock if the process dies.
  */
-export function tryLock(path: string): { close(): void } | undefined {
+export function tryLock(path: string): Pick<Sqlite, "close" | typeof Symbol.dispose> | undefined {
   try {
     createDirectory(dirname(path));
     return new Sqlite(path, { setup: "PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE" });
@@ -28,14 +28,8 @@ export function tryLock(path: string): { close(): void } | undefined {
 /** Runs a synchronous action under the lock. */
 export async function withFileLock<T>(path: string, action: () => T): Promise<T> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
-    const lock = tryLock(path);
-    if (lock !== undefined) {
-      try {
-        return action();
-      } finally {
-        lock.close();
-      }
-    }
+    using lock = tryLock(path);
+    if (lock !== undefined) return action();
     await setTimeout(LOCK_RETRY_MS);
   }
   throw new InputError(

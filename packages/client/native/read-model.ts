@@ -5,7 +5,7 @@ import { MODEL_READ_SECONDS_MAX, type ModelReader, readModel } from "../src/file
 import type { StepBody } from "../src/files/catalogue/step.ts";
 
 async function tessellateInWorker(bytes: Uint8Array): Promise<readonly StepBody[]> {
-  const worker = new Worker(new URL("./step-worker.ts", import.meta.url), {
+  await using worker = new Worker(new URL("./step-worker.ts", import.meta.url), {
     workerData: bytes,
     execArgv: [],
   });
@@ -16,8 +16,6 @@ async function tessellateInWorker(bytes: Uint8Array): Promise<readonly StepBody[
   } catch (cause) {
     if (!signal.aborted) throw cause;
     throw new ModelDefect(`reading it took more than ${MODEL_READ_SECONDS_MAX} seconds`, { cause });
-  } finally {
-    await worker.terminate();
   }
 }
 

@@ -5,7 +5,7 @@ export async function saveStream(path: string, bytes: AsyncIterable<Uint8Array>)
   const partial = `${path}.part`;
   // A killed process leaves this file behind. Creating it anew never writes through a link or to a wider mode.
   await rm(partial, { force: true });
-  const handle = await open(partial, "wx", 0o600);
+  await using handle = await open(partial, "wx", 0o600);
   try {
     for await (const chunk of bytes) await handle.appendFile(chunk);
     await handle.sync();
@@ -13,7 +13,5 @@ export async function saveStream(path: string, bytes: AsyncIterable<Uint8Array>)
   } catch (error) {
     await rm(partial, { force: true });
     throw error;
-  } finally {
-    await handle.close();
   }
 }

@@ -81,6 +81,10 @@ export class Sqlite {
     this.connection.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   private prepare(text: string): StatementSync {
     const cached = this.prepared.get(text);
     if (cached !== undefined) return cached;

@@ -49,9 +49,7 @@ export class Actors {
 
   /** A participant's client. It reads from the given node, and submits there first. */
   as(name: string, node = 0): Promise<TaskClient> {
-    const client = this.clients.get(`${name} ${node}`) ?? this.connect(name, node);
-    this.clients.set(`${name} ${node}`, client);
-    return client;
+    return this.clients.getOrInsertComputed(`${name} ${node}`, () => this.connect(name, node));
   }
 
   /** A client for one step that executes once in the devnet's life. Repeating it returns the same result. */

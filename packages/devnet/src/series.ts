@@ -33,7 +33,7 @@ export function connectCompanies(optionsOf: (company: keyof Companies) => TaskCl
 
 /** A part number, batch number or reference that no other run uses. The processes of a load test share no counter. */
 function randomNumber(prefix: string): string {
-  return `${prefix}-${randomBytes(NAME_BYTES).toString("hex").toUpperCase()}`;
+  return `${prefix}-${randomBytes(NAME_BYTES).toHex().toUpperCase()}`;
 }
 
 /** A seller's part, and a customer's confirmed order for it. */

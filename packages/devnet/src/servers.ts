@@ -49,14 +49,10 @@ interface ServerOptions {
 
 async function createApiKey(settings: ServerPlan["settings"]): Promise<string> {
   const { ApiKeys, openSharedDatabase } = await import("@touchmark/integrations");
-  const shared = await openSharedDatabase(settings);
-  try {
-    const apiKeys = await ApiKeys.open(shared);
-    // A name is never reused, and the file of an earlier key may have been deleted.
-    return await apiKeys.create(`demo-${Date.now()}`, ["tasks:read", "tasks:write", "webhooks"]);
-  } finally {
-    await shared.close();
-  }
+  await using shared = await openSharedDatabase(settings);
+  const apiKeys = await ApiKeys.open(shared);
+  // A name is never reused, and the file of an earlier key may have been deleted.
+  return await apiKeys.create(`demo-${Date.now()}`, ["tasks:read", "tasks:write", "webhooks"]);
 }
 
 /**

@@ -40,12 +40,8 @@ function withBuffer<T>({ directory }: BufferConfig, use: (queue: Queue, database
       "NOT_FOUND",
     );
   }
-  const database = Database.open(directory);
-  try {
-    return use(new Queue(database), database);
-  } finally {
-    database.close();
-  }
+  using database = Database.open(directory);
+  return use(new Queue(database), database);
 }
 
 function summaryOf({ id, from, body, reason }: QueuedEvent): EventSummary {

@@ -216,15 +216,9 @@ function flushDue(intake: Intake, log: Log): void {
 /** Resolves when the signal aborts or, with `untilDone`, when the work is done. */
 export async function runGateway(options: GatewayOptions): Promise<GatewayResult> {
   const { directory } = options.config.buffer;
-  const lock = lockBuffer(directory);
-  let database: Database | undefined;
-  try {
-    database = Database.open(directory);
-    bindBuffer(database, "chain", options.client.trusted.chainId);
-    new Problems(database).clearAll();
-    return await new Gateway(options, database).run();
-  } finally {
-    database?.close();
-    lock.release();
-  }
+  using _lock = lockBuffer(directory);
+  using database = Database.open(directory);
+  bindBuffer(database, "chain", options.client.trusted.chainId);
+  new Problems(database).clearAll();
+  return await new Gateway(options, database).run();
 }

@@ -27,13 +27,9 @@ export function encryptionKeyPathOf(keyFile: string): string {
 /** Reads a key file, and throws if others can access it. Returns "" if the file does not exist. */
 async function readText(path: string): Promise<string> {
   try {
-    const handle = await open(path, "r");
-    try {
-      requireOwnerOnlyKey(path, (await handle.stat()).mode);
-      return (await handle.readFile("utf8")).trim();
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(path, "r");
+    requireOwnerOnlyKey(path, (await handle.stat()).mode);
+    return (await handle.readFile("utf8")).trim();
   } catch (cause) {
     if (errnoOf(cause) === "ENOENT") return "";
     throw cause instanceof KeyFileError ? cause : new KeyFileError("KEY_FILE_IO", { path, cause });

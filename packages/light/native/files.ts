@@ -89,7 +89,7 @@ export function requireOwnerOnlyKey(path: string, mode: number): void {
 
 /** Creates the file before computing its contents. Fails if it exists, so it also works as a lock. */
 export async function createJsonFile<T>(path: string, produce: () => T | Promise<T>): Promise<T> {
-  const handle = await open(path, "wx", OWNER_ONLY);
+  await using handle = await open(path, "wx", OWNER_ONLY);
   try {
     const value = await produce();
     await handle.writeFile(`${JSON.stringify(value, undefined, 2)}\n`);
@@ -98,8 +98,6 @@ export async function createJsonFile<T>(path: string, produce: () => T | Promise
   } catch (error) {
     await rm(path);
     throw error;
-  } finally {
-    await handle.close();
   }
 }
 

@@ -1,6 +1,6 @@
 /** N-80: key files on disk. Storing a key unencrypted must be requested explicitly. */
 import { scrypt } from "node:crypto";
-import { type FileHandle, open } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { bytesToHex, type SecretKey, type Signer } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import {
@@ -50,17 +50,14 @@ function ioError(path: string, error: unknown): KeyFileError {
 
 async function readFile(path: string): Promise<KeyFile | HsmKeyFile> {
   let text: string;
-  let handle: FileHandle | undefined;
   try {
-    handle = await open(path, "r");
+    await using handle = await open(path, "r");
     const { size, mode } = await handle.stat();
     requireOwnerOnlyKey(path, mode);
     if (size > KEY_FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", { path });
     text = await handle.readFile("utf8");
   } catch (error) {
     throw error instanceof KeyFileError ? error : ioError(path, error);
-  } finally {
-    await handle?.close();
   }
   const file = parseKeyFile(text) ?? parseHsmKeyFile(text);
   if (file === undefined) throw new KeyFileError("KEY_FILE_FORMAT", { path });

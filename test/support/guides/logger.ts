@@ -7,7 +7,7 @@ import { loggerReadingDigest, shipments } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks/internal";
 
 const LOGGER = nativeSignerOf(newKey());
-export const LOGGER_KEY = Buffer.from(LOGGER.publicKey).toString("hex");
+export const LOGGER_KEY = LOGGER.publicKey.toHex();
 
 /** If the command reports a breach, this writes its file: 14 °C at the time of the despatch. */
 export async function writeBreachReading(actors: Actors, words: readonly string[]): Promise<void> {

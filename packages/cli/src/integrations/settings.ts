@@ -86,15 +86,10 @@ export function databaseCommand(
         if (plan.settings.isSecondary && !onAnyReplica) {
           config.fail("secondary", "this command needs the primary replica's data", "Run it on the primary.");
         }
-        const shared = await library.openSharedDatabase(plan.settings);
-        const db = new library.Database(plan.settings.dataDirectory);
-        try {
-          if (!onAnyReplica) await library.requirePrimary(shared, db);
-          await handler({ ...loaded, cli, db, shared, keys: await library.ApiKeys.open(shared) }, ...args);
-        } finally {
-          db.close();
-          await shared.close();
-        }
+        await using shared = await library.openSharedDatabase(plan.settings);
+        using db = new library.Database(plan.settings.dataDirectory);
+        if (!onAnyReplica) await library.requirePrimary(shared, db);
+        await handler({ ...loaded, cli, db, shared, keys: await library.ApiKeys.open(shared) }, ...args);
       }),
   };
 }

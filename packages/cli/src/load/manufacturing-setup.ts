@@ -112,7 +112,7 @@ export function randomDigest(): Digest {
 
 /** A serial number or code that no other run or process uses. */
 export function randomName(): string {
-  return `LOAD-${randomBytes(NAME_BYTES).toString("hex")}`;
+  return `LOAD-${randomBytes(NAME_BYTES).toHex()}`;
 }
 
 /** Sends a transaction of the setup, and throws unless it succeeds. `step` describes it for the error. */

@@ -188,8 +188,6 @@ export class Manufacturing implements Workload {
   }
 
   private builderOf(key: SecretKey): Builder {
-    const builder = this.builders.get(key) ?? builderOf(this.plan.nodes, key, this.apis);
-    this.builders.set(key, builder);
-    return builder;
+    return this.builders.getOrInsertComputed(key, () => builderOf(this.plan.nodes, key, this.apis));
   }
 }

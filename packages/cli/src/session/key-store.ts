@@ -134,9 +134,7 @@ export class KeyStore {
 
   /** Reads a key file outside the store, such as a node's validator key. */
   readFile(path: string, label = path): Promise<SecretKey> {
-    const key = this.unlocked.get(path) ?? readKeyFile(path, () => this.passphraseOf(path, label));
-    this.unlocked.set(path, key);
-    return key;
+    return this.unlocked.getOrInsertComputed(path, () => readKeyFile(path, () => this.passphraseOf(path, label)));
   }
 
   /** Opens a validator key, which may be in an HSM (N-570). */

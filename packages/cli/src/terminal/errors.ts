@@ -202,6 +202,7 @@ function withFlagAdvice({ code, advice }: InputError | TransactionError): string
 
 /** Converts an expected failure for display. Returns undefined for an internal error. */
 export function toCliError(error: unknown): CliError | undefined {
+  if (error instanceof SuppressedError) return toCliError(error.error);
   if (error instanceof CliError) return error;
   if (error instanceof InputError) {
     return new CliError(

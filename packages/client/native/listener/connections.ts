@@ -102,8 +102,7 @@ export class ConnectionLimiter {
     };
     this.uses++;
 
-    const ofSource = this.bySource.get(source) ?? new Set();
-    this.bySource.set(source, ofSource.add(connection));
+    this.bySource.getOrInsertComputed(source, () => new Set()).add(connection);
     this.byEndpoints.set(endpoints, connection);
     socket.once("close", () => this.close(connection));
 

@@ -203,8 +203,7 @@ export class Scheduler {
   }
 
   private enqueue(name: string, empty: Queue): Promise<void> {
-    const queue = this.queues.get(name) ?? empty;
-    this.queues.set(name, queue);
+    const queue = this.queues.getOrInsert(name, empty);
     this.wake();
     const expiresAt = this.clock.now() + QUEUE_WAIT_MS;
     return new Promise((resolve, reject) => queue.turns.push({ expiresAt, resolve, reject }));

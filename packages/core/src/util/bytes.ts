@@ -5,12 +5,6 @@
 
 import { assert } from "./errors.ts";
 
-const HEX_DIGITS = "0123456789abcdef";
-const HEX_PAIRS: readonly string[] = Array.from(
-  { length: 256 },
-  (_, byte) => HEX_DIGITS.charAt(byte >> 4) + HEX_DIGITS.charAt(byte & 15),
-);
-
 /** Up to this length, a loop is faster than `TypedArray.set`. */
 const LOOP_BYTES_MAX = 128;
 
@@ -61,9 +55,7 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 }
 
 export function bytesToHex(bytes: Uint8Array): string {
-  let text = "";
-  for (let i = 0; i < bytes.length; i++) text += HEX_PAIRS[byteAt(bytes, i)];
-  return text;
+  return bytes.toHex();
 }
 
 function hexDigit(code: number): number {
@@ -72,7 +64,10 @@ function hexDigit(code: number): number {
   return -1;
 }
 
-/** Returns undefined unless the string is lowercase hex of even length, so each value has one spelling. */
+/**
+ * Returns undefined unless the string is lowercase hex of even length, so each value has one spelling.
+ * `Uint8Array.fromHex` also accepts uppercase.
+ */
 export function hexToBytes(text: string): Uint8Array | undefined {
   if (text.length % 2 !== 0) return undefined;
   const bytes = new Uint8Array(text.length / 2);

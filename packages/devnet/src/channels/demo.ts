@@ -113,7 +113,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
     equipMaker(actors, "max"),
   ]);
-  const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
+  const text = `Confidential supply agreement ${randomBytes(8).toHex()}`;
   const { order } = await createOrder(mia, {
     version,
     maker: actors.account("max"),

@@ -51,10 +51,8 @@ const equipped = new WeakMap<Actors, Map<MakerName, Promise<Equipment>>>();
 
 /** Gives a maker a printer, a calibrated gauge and material, once in the devnet's life. */
 export function equipMaker(actors: Actors, maker: MakerName): Promise<Equipment> {
-  const makers = equipped.get(actors) ?? new Map<MakerName, Promise<Equipment>>();
-  const equipment = makers.get(maker) ?? addEquipment(actors, maker);
-  equipped.set(actors, makers.set(maker, equipment));
-  return equipment;
+  const makers = equipped.getOrInsertComputed(actors, () => new Map());
+  return makers.getOrInsertComputed(maker, () => addEquipment(actors, maker));
 }
 
 async function addEquipment(actors: Actors, maker: MakerName): Promise<Equipment> {
@@ -68,7 +66,7 @@ async function addEquipment(actors: Actors, maker: MakerName): Promise<Equipment
 }
 
 function uniqueTag(): string {
-  return randomBytes(3).toString("hex").toUpperCase();
+  return randomBytes(3).toHex().toUpperCase();
 }
 
 export interface ProductInput extends DesignOptions {

@@ -49,9 +49,9 @@ export function nanosOf(column: unknown): Nanos {
   return Nanos.of(column);
 }
 
-export function lockBuffer(directory: string): { release(): void } {
+export function lockBuffer(directory: string): Disposable {
   const lock = tryLock(join(directory, LOCK_FILE));
-  if (lock !== undefined) return { release: () => lock.close() };
+  if (lock !== undefined) return lock;
   throw new InputError(
     `another gateway is using the buffer in ${directory}`,
     "Stop it first. Each machine needs its own `buffer.directory`.",

@@ -14,7 +14,7 @@ export function loadPayerSecret(path: string, store: BankStore): Uint8Array {
   const known = store.secretDigest;
   if (!existsSync(path)) {
     if (known !== undefined) throw new InputError(`the payer secret ${path} is missing`, RESTORE);
-    writeDurably(path, `${randomBytes(SECRET_BYTES).toString("hex")}\n`);
+    writeDurably(path, `${randomBytes(SECRET_BYTES).toHex()}\n`);
   }
   const secret = hexToBytes(readFileSync(path, "utf8").trim());
   if (secret?.length !== SECRET_BYTES) {

@@ -10,12 +10,8 @@ const SETUP = `PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}; BEGIN`;
 
 function onDatabase<Args extends unknown[], Result>(query: (db: Sqlite, ...args: Args) => Result) {
   return (path: string, ...args: Args): Result => {
-    const db = new Sqlite(path, { readOnly: true, setup: SETUP });
-    try {
-      return query(db, ...args);
-    } finally {
-      db.close();
-    }
+    using db = new Sqlite(path, { readOnly: true, setup: SETUP });
+    return query(db, ...args);
   };
 }
 

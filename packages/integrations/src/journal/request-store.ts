@@ -102,7 +102,7 @@ export class RequestStore {
         throw new HttpError(429, "QUEUE_FULL", detail);
       }
 
-      const id = `req_${randomBytes(ID_BYTES).toString("hex")}`;
+      const id = `req_${randomBytes(ID_BYTES).toHex()}`;
       await sql.query(
         `INSERT INTO requests (seq, id, caller, idempotency_key, digest, task, body, created, due_ms)
          VALUES ((SELECT coalesce(max(seq), 0) + 1 FROM requests), ?, ?, ?, ?, ?, ?, ?, ?)`,

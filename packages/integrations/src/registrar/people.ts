@@ -65,7 +65,7 @@ function accountOf({ account }: Row): Id<"acct"> | undefined {
 
 function personOf(row: Row): Person {
   return {
-    key: Uint8Array.from(Buffer.from(String(row["key"]), "hex")),
+    key: Uint8Array.fromHex(String(row["key"])),
     account: accountOf(row),
     email: String(row["email"]),
     details: decoded(applicantSchema, row["details"]),

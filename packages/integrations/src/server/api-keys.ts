@@ -83,7 +83,7 @@ export class ApiKeys {
       );
     }
 
-    const secret = PREFIX + randomBytes(SECRET_BYTES).toString("hex");
+    const secret = PREFIX + randomBytes(SECRET_BYTES).toHex();
     const scopeList = [...new Set(scopes)].join(" ");
     const created = new Date().toISOString();
     const added = await this.sql.query(

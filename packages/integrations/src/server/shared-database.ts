@@ -7,7 +7,7 @@ import { Database } from "./database.ts";
 import { HttpError } from "./http-error.ts";
 import type { ServerSettings } from "./settings.ts";
 
-export interface SharedDatabase extends Sql {
+export interface SharedDatabase extends Sql, AsyncDisposable {
   /** Transactions run one at a time across all replicas. `change` must wait for nothing but its own `sql`. */
   transaction<T>(change: (sql: Sql) => Promise<T>): Promise<T>;
   /** Runs several statements, such as `CREATE TABLE IF NOT EXISTS`. */
@@ -55,6 +55,7 @@ function openSqlite(directory: string): SharedDatabase {
     transaction: (change) => inTurn(() => transact(sql, "BEGIN IMMEDIATE", change)),
     define: (statements) => inTurn(() => db.define(statements)),
     close: () => inTurn(() => db.close()),
+    [Symbol.asyncDispose]: () => inTurn(() => db.close()),
   };
 }
 
@@ -106,6 +107,7 @@ async function openPostgres(connectionString: string): Promise<SharedDatabase> {
     transaction,
     define: (statements) => transaction(async (sql) => void (await sql.query(statements))),
     close: () => pool.end(),
+    [Symbol.asyncDispose]: () => pool.end(),
   };
 }
 

@@ -56,9 +56,7 @@ interface Output {
 
 function once<T>(context: Context, key: unknown, read: () => Promise<T>): Promise<T>;
 function once({ reads }: Context, key: unknown, read: () => Promise<unknown>): Promise<unknown> {
-  const result = reads.get(key) ?? read();
-  reads.set(key, result);
-  return result;
+  return reads.getOrInsertComputed(key, () => read());
 }
 
 async function linked<K, V>(context: Context, space: Keyspace<K, V>, id: unknown): Promise<V | undefined> {

@@ -19,7 +19,7 @@ const SECRET_BYTES = 32;
 const ID_DIGITS = 32;
 
 export function newSecret(): string {
-  return SECRET_PREFIX + randomBytes(SECRET_BYTES).toString("base64");
+  return SECRET_PREFIX + randomBytes(SECRET_BYTES).toBase64();
 }
 
 function isoTime(time: Nanos): string {
@@ -41,7 +41,7 @@ export function messageOf(
     type: event.kind,
     timestamp: isoTime(time),
     data: hidesJob ? { ...Object(data), job: undefined } : data,
-    ledger: { chainId, cursor, height, time: String(time), txid: txid && Buffer.from(txid).toString("hex") },
+    ledger: { chainId, cursor, height, time: String(time), txid: txid?.toHex() },
   };
   return { id: messageId(chainId, cursor), body: JSON.stringify(body) };
 }

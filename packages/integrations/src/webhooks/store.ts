@@ -76,7 +76,7 @@ export class WebhookStore {
     if (this.list().filter((it) => it.owner === owner).length >= WEBHOOKS_PER_OWNER_MAX) {
       throw new InputError(`you already have ${WEBHOOKS_PER_OWNER_MAX} webhooks`, "Remove one first.");
     }
-    const id = `wh_${randomBytes(ID_BYTES).toString("hex")}`;
+    const id = `wh_${randomBytes(ID_BYTES).toHex()}`;
     const secret = newSecret();
     // The server prunes in another process, so the check and the change share a transaction.
     this.db.transaction(() => {

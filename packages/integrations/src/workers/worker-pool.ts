@@ -111,8 +111,7 @@ export class WorkerPool<T extends Jobs<T>> {
     ...args: Parameters<T[Name]>
   ): Promise<Awaited<ReturnType<T[Name]>>> {
     const { caller } = owner;
-    const queue = this.queues.get(caller) ?? pLimit(1);
-    this.queues.set(caller, queue);
+    const queue = this.queues.getOrInsertComputed(caller, () => pLimit(1));
     if (queue.activeCount + queue.pendingCount >= JOBS_PER_CALLER_MAX) {
       throw unavailable(`This API key has ${JOBS_PER_CALLER_MAX} files or queries in progress`);
     }

@@ -306,6 +306,10 @@ export class ChainReader {
     return this.source.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /** The records with keys from `first` to `last`, inclusive. */
   private async scan<K, V>(table: Table<K, V>, first: K, last: K, options: ScanOptions) {
     const found = await this.source.scan(

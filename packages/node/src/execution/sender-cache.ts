@@ -45,8 +45,7 @@ export class SenderCache {
     return {
       get: (space, key) => {
         const entryKey = bytesToKey(storeKey(space, key));
-        const senders = this.dependents.get(entryKey) ?? new Set();
-        this.dependents.set(entryKey, senders.add(sender));
+        this.dependents.getOrInsertComputed(entryKey, () => new Set()).add(sender);
         this.dependencyCount++;
         return this.view.get(space, key);
       },

@@ -34,13 +34,9 @@ function readTail(database: DurableStore, disk: Disk): Uint8Array {
   const { newest = 0, end = 0 } = readRecord(database, tables.logBounds, "blocks") ?? {};
   const segments = listSegments(disk, database.path, "blocks").filter((it) => it >= newest);
   const parts = segments.map((segment) => {
-    const file = disk.open(segmentPath(database.path, "blocks", segment), "read");
-    try {
-      const from = segment === newest ? end : 0;
-      return file.read(from, Math.max(0, file.size() - from));
-    } finally {
-      file.close();
-    }
+    using file = disk.open(segmentPath(database.path, "blocks", segment), "read");
+    const from = segment === newest ? end : 0;
+    return file.read(from, Math.max(0, file.size() - from));
   });
   return concatBytes(...parts);
 }

@@ -106,7 +106,7 @@ export class ValidatorDuties {
     const index = current.findIndex((key) => equalBytes(key, signer.publicKey));
     const dueAt = clock.now() + BigInt(Math.max(0, index)) * TURN_INTERVAL;
     const name = bytesToKey(against);
-    if (!this.pendingEvidence.has(name)) this.pendingEvidence.set(name, { evidence, dueAt });
+    this.pendingEvidence.getOrInsert(name, { evidence, dueAt });
   }
 
   poll(): void {

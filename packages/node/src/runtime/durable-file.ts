@@ -36,14 +36,10 @@ export function linkOrCopy(from: string, to: string): void {
 
 /** Lists everything below a directory lazily, because a node can store millions of files. */
 export function* walkDirectory(path: string): Iterable<Dirent> {
-  const directory = opendirSync(path);
-  try {
-    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync()) {
-      if (entry.isDirectory()) yield* walkDirectory(join(path, entry.name));
-      yield entry;
-    }
-  } finally {
-    directory.closeSync();
+  using directory = opendirSync(path);
+  for (let entry = directory.readSync(); entry !== null; entry = directory.readSync()) {
+    if (entry.isDirectory()) yield* walkDirectory(join(path, entry.name));
+    yield entry;
   }
 }
 

@@ -69,6 +69,9 @@ export interface SerializedError extends ErrorOrigin {
 }
 
 export function serializeError(error: unknown, origin: ErrorOrigin): SerializedError {
+  // A disposal that fails after another error throws a wrapper, which has no code.
+  if (error instanceof SuppressedError) return serializeError(error.error, origin);
+
   const cause = stackWithCauses(error);
   if (error instanceof NodeError) return { code: error.code, at: error.at, detail: error.detail, cause };
   return { ...origin, detail: undefined, cause };

@@ -28,7 +28,7 @@ export const SECTOR_BYTES = 512;
  */
 export type OpenMode = "read" | "write" | "write-through";
 
-export interface DiskFile {
+export interface DiskFile extends Disposable {
   size(): number;
   /** Returns fewer than `length` bytes only at the end of the file. */
   read(position: number, length: number): Uint8Array;
@@ -140,6 +140,10 @@ class LocalFile implements DiskFile {
   close(): void {
     closeSync(this.descriptor);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 export const localDisk: Disk = {
@@ -151,11 +155,7 @@ export const localDisk: Disk = {
   rename: renameSync,
   remove: unlink,
   async syncDirectory(path) {
-    const handle = await open(path, "r");
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(path, "r");
+    await handle.sync();
   },
 };

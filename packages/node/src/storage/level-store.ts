@@ -264,6 +264,10 @@ export class LevelStore implements SnapshotStore {
     }
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   private read(key: Uint8Array): Uint8Array | undefined {
     if (this.writeBehind) this.client.waitForPending();
     return this.reader.get(key);

@@ -126,13 +126,11 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
 /** Throws if the database is open. LevelDB takes the lock before anything else, so no data is read or changed. */
 export async function requireUnlocked(path: string): Promise<void> {
   if (!existsSync(path)) return;
-  const db = new ClassicLevel(path, { createIfMissing: false, errorIfExists: true });
+  await using db = new ClassicLevel(path, { createIfMissing: false, errorIfExists: true });
   try {
     await db.open();
   } catch (cause) {
     if (levelCodes(cause).includes("LEVEL_LOCKED")) throw new NodeError("STORE_LOCKED", { at: path, cause });
-  } finally {
-    await db.close();
   }
 }
 

@@ -176,6 +176,7 @@ export class SimulatedDisk implements Disk {
       },
       syncBlocking: () => persist("file", inode.unsynced),
       close: () => undefined,
+      [Symbol.dispose]: () => undefined,
     };
   }
 

@@ -71,7 +71,7 @@ export class ApiKeyStore {
       return { ok: false, message: `The node already has ${API_KEYS_MAX} API keys. Revoke one first.` };
     }
 
-    const apiKey = `${API_KEY_PREFIX}${randomBytes(KEY_BYTES).toString("hex")}`;
+    const apiKey = `${API_KEY_PREFIX}${randomBytes(KEY_BYTES).toHex()}`;
     this.save([...keys, { name, digest: apiKeyDigest(apiKey), issuedAt: new Date().toISOString() }]);
     return { ok: true, apiKey };
   }

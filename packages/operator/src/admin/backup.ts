@@ -119,11 +119,7 @@ function megabytes(bytes: number): string {
 
 /** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */
 async function verifiedHeight(path: string, chain: Parameters<typeof openState>[1]): Promise<Height> {
-  const store = await LevelStore.open({ path });
-  try {
-    verifySegments(store);
-    return openState(nodeLedger, chain, store).head.height;
-  } finally {
-    await store.close();
-  }
+  await using store = await LevelStore.open({ path });
+  verifySegments(store);
+  return openState(nodeLedger, chain, store).head.height;
 }

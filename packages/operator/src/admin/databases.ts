@@ -65,8 +65,8 @@ export class DatabaseSnapshot implements RecordSource {
 
   /** Copies the snapshot into a new database. */
   async copyTo(path: string): Promise<void> {
-    const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
-    const entries = this.db.iterator({ snapshot: this.snapshot });
+    await using copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
+    await using entries = this.db.iterator({ snapshot: this.snapshot });
     try {
       for (let copied = 0; ;) {
         const page = await entries.nextv(PAGE_ENTRIES);
@@ -77,9 +77,6 @@ export class DatabaseSnapshot implements RecordSource {
       }
     } catch (error) {
       throw toStoreError(this.path, error);
-    } finally {
-      await entries.close();
-      await copy.close();
     }
   }
 
@@ -109,7 +106,7 @@ export function readHomeGenesis(paths: HomePaths): ChainGenesis {
   return { ...start, chain };
 }
 
-export interface StoppedChain {
+export interface StoppedChain extends AsyncDisposable {
   readonly paths: HomePaths;
   readonly start: ChainGenesis;
   /** The chain database. */
@@ -145,17 +142,13 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
     blocks.close();
     return source.close();
   };
-  return { paths, start, source, blocks, close };
+  return { paths, start, source, blocks, close, [Symbol.asyncDispose]: close };
 }
 
 /** The ledger version of the state in a closed chain database. */
 export async function readStateVersion(path: string): Promise<number> {
-  const store = await LevelStore.open({ path });
-  try {
-    return versionsOf(viewOf(store)).active;
-  } finally {
-    await store.close();
-  }
+  await using store = await LevelStore.open({ path });
+  return versionsOf(viewOf(store)).active;
 }
 
 /** Y-1: The height of the oldest checkpoint, from which a node can restart. Zero stands for the genesis. */

@@ -77,12 +77,8 @@ export function createDump(
 
 export async function dumpStoppedNode(home: string): Promise<unknown> {
   const paths = homePaths(home);
-  const reader = await readStoppedChain(paths.chain);
-  try {
-    return createDump(paths, reader, undefined);
-  } finally {
-    await reader.close();
-  }
+  await using reader = await readStoppedChain(paths.chain);
+  return createDump(paths, reader, undefined);
 }
 
 function summarizeChain(reader: ChainReader, chainId: string): DumpedChain {

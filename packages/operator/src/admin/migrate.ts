@@ -39,25 +39,21 @@ export async function migrateData(path: string, options: MigrateOptions = {}): P
   installImport(path);
   if (!existsSync(path)) return true;
 
-  const db = await openLevel({ path, cacheBytes: CACHE_BYTES, acceptsAnyFormat: true });
-  try {
-    const found = readMarker(db);
-    const target = OLDEST_DISK_FORMAT + migrations.length;
-    if (found.format > target) requireFormat(found, path, target);
-    if (found.format < target && found.cursor === undefined) {
-      // No release can repair partly migrated data, so damage must be found before the first change.
-      report("checking the database before its migration");
-      checkAllFiles(path);
-    }
-
-    for (let marker = found; marker.format < target || marker.cursor !== undefined;) {
-      if (shouldStop()) return false;
-      marker = await runMigration(db, marker, { migrations, report, shouldStop });
-    }
-    return true;
-  } finally {
-    await db.close();
+  await using db = await openLevel({ path, cacheBytes: CACHE_BYTES, acceptsAnyFormat: true });
+  const found = readMarker(db);
+  const target = OLDEST_DISK_FORMAT + migrations.length;
+  if (found.format > target) requireFormat(found, path, target);
+  if (found.format < target && found.cursor === undefined) {
+    // No release can repair partly migrated data, so damage must be found before the first change.
+    report("checking the database before its migration");
+    checkAllFiles(path);
   }
+
+  for (let marker = found; marker.format < target || marker.cursor !== undefined;) {
+    if (shouldStop()) return false;
+    marker = await runMigration(db, marker, { migrations, report, shouldStop });
+  }
+  return true;
 }
 
 /** Continues the incomplete migration, or runs the next one. */

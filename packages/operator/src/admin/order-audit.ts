@@ -108,12 +108,8 @@ export function formatAuditSummary(summary: AuditSummary): string {
 }
 
 export async function auditOrder(options: AuditOptions, onMismatch: MismatchListener): Promise<AuditSummary> {
-  const reader = await readStoppedChain(options.path);
-  try {
-    return await auditRange(reader, options, onMismatch);
-  } finally {
-    await reader.close();
-  }
+  await using reader = await readStoppedChain(options.path);
+  return await auditRange(reader, options, onMismatch);
 }
 
 async function auditRange(

@@ -54,7 +54,7 @@ interface Salvage {
 
 async function salvage(path: string, chain: Chain, walPaths: readonly string[]): Promise<Salvage> {
   const empty = { checkpoint: undefined, isStranded: false };
-  const reader = await readStoppedChain(path).catch((error: unknown) =>
+  await using reader = await readStoppedChain(path).catch((error: unknown) =>
     isOtherFormat(error) ? Promise.reject(error) : undefined,
   );
   if (reader === undefined) return empty;
@@ -64,8 +64,6 @@ async function salvage(path: string, chain: Chain, walPaths: readonly string[]):
   } catch {
     // The next start reports a damaged chain database.
     return empty;
-  } finally {
-    await reader.close();
   }
 }
 

@@ -147,15 +147,11 @@ export async function startReplay(
   const snapshot = givenSnapshot ?? defaultBase(paths, start);
 
   if (snapshot !== undefined) {
-    const file = SnapshotFile.open(start, snapshot);
-    try {
-      const { height } = file.head;
-      if (height >= first - 1 && height <= to) return await Replay.start(start, directory, file);
-      const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${to}`;
-      throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
-    } finally {
-      file.close();
-    }
+    using file = SnapshotFile.open(start, snapshot);
+    const { height } = file.head;
+    if (height >= first - 1 && height <= to) return await Replay.start(start, directory, file);
+    const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${to}`;
+    throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
   }
 
   if (first === 1) return await Replay.start(start, directory, undefined);

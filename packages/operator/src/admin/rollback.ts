@@ -119,12 +119,8 @@ function heightsAbove(lower: Height, upper: Height): readonly Height[] {
 
 /** Throws unless the entries have the root that the state's head names. */
 async function checkState({ start }: StoppedChain, path: string): Promise<void> {
-  const store = await LevelStore.open({ path });
-  try {
-    openState(nodeLedger, start.chain, store);
-  } finally {
-    await store.close();
-  }
+  await using store = await LevelStore.open({ path });
+  openState(nodeLedger, start.chain, store);
 }
 
 async function copyChecked(source: StoppedChain["source"], directory: string): Promise<void> {

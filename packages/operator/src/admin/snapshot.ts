@@ -97,33 +97,29 @@ export async function exportSnapshot(
   const paths = homePaths(home);
   const start = readHomeGenesis(paths);
   const { chain } = start;
-  const reader = await ChainReader.open(nodeLedger, paths.chain);
-  try {
-    const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
-    if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
+  await using reader = await ChainReader.open(nodeLedger, paths.chain);
+  const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
+  if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
 
-    const { height, stateRoot } = checkpoint.finality;
-    const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
-      const response = await serve(request);
-      if (response.kind === "chunk") return response.bytes;
-      if (response.kind === "lists") return response.first;
-      throw invalidSnapshot(
-        to,
-        `the state at height ${height} is no longer available; retry after the next checkpoint`,
-      );
-    };
-    const state = {
-      head: { height, root: toStateRoot(stateRoot) },
-      chunk: (at: Uint8Array) => fetchChunk({ kind: "chunk", height, at }),
-      list: (of: Height) => fetchChunk({ kind: "lists", height, of: [of] }),
-    };
+  const { height, stateRoot } = checkpoint.finality;
+  const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
+    const response = await serve(request);
+    if (response.kind === "chunk") return response.bytes;
+    if (response.kind === "lists") return response.first;
+    throw invalidSnapshot(
+      to,
+      `the state at height ${height} is no longer available; retry after the next checkpoint`,
+    );
+  };
+  const state = {
+    head: { height, root: toStateRoot(stateRoot) },
+    chunk: (at: Uint8Array) => fetchChunk({ kind: "chunk", height, at }),
+    list: (of: Height) => fetchChunk({ kind: "lists", height, of: [of] }),
+  };
 
-    const changes = (await readSetChanges(reader, to)).filter(({ finality }) => finality.height < height);
-    await writeSnapshotFile(start, to, { checkpoint, changes, state });
-    return { snapshot: to, chainId: chain.chainId, height };
-  } finally {
-    await reader.close();
-  }
+  const changes = (await readSetChanges(reader, to)).filter(({ finality }) => finality.height < height);
+  await writeSnapshotFile(start, to, { checkpoint, changes, state });
+  return { snapshot: to, chainId: chain.chainId, height };
 }
 
 /** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
@@ -159,18 +155,14 @@ export async function importSnapshot(home: string, path: string): Promise<Import
   }
   checkSnapshotPath(path);
   const start = readHomeGenesis(paths);
-  const file = SnapshotFile.open(start, path);
-  try {
-    // N-1063: the state gets its place only after the home names its version.
-    const directory = `${paths.chain}.snapshot`;
-    await importState(start, directory, file);
-    writeHomeVersion(home, await readStateVersion(directory));
-    await createCheckpointWal(paths.wal, start.chain, file.checkpoint);
-    replaceChain(paths.chain, directory);
-    return { home, height: file.head.height };
-  } finally {
-    file.close();
-  }
+  using file = SnapshotFile.open(start, path);
+  // N-1063: the state gets its place only after the home names its version.
+  const directory = `${paths.chain}.snapshot`;
+  await importState(start, directory, file);
+  writeHomeVersion(home, await readStateVersion(directory));
+  await createCheckpointWal(paths.wal, start.chain, file.checkpoint);
+  replaceChain(paths.chain, directory);
+  return { home, height: file.head.height };
 }
 
 /** Creates the chain database at `path` from a snapshot file. */
@@ -384,6 +376,10 @@ export class SnapshotFile implements StateChunks {
 
   close(): void {
     closeSync(this.file);
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly PackedChunk[] {

@@ -44,7 +44,7 @@ export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): P
   if (!config["index.enabled"] || (isSqlite && !existsSync(paths.index))) return { status: "absent" };
 
   const store = openFileStore(fileSettingsOf({ paths, config, genesis }));
-  const chain = await readStoppedChain(paths.chain);
+  await using chain = await readStoppedChain(paths.chain);
   try {
     const detail = await findDifference(settings, chain, fileReaderOf(chain, store));
     if (detail === undefined) return { status: "matches" };
@@ -55,8 +55,6 @@ export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): P
     if (cause instanceof NodeError) throw cause;
     const detail = `${cause instanceof AggregateError ? cause.errors[0] : cause}`;
     throw new NodeError("INDEX_UNCHECKED", { at: isSqlite ? paths.index : "index.url", detail, cause });
-  } finally {
-    await chain.close();
   }
 }
 
@@ -97,14 +95,10 @@ async function findDifference(settings: IndexSettings, chain: IndexedChain, read
 /** The node reads the metadata files again after it starts. */
 async function rebuildIndex(settings: IndexSettings, chain: IndexedChain): Promise<void> {
   if (dialectOf(settings) === "sqlite") removeSqliteFiles(settings.path);
-  const database = await openDatabase(settings);
-  try {
-    const writer = await IndexWriter.open(database.writer, chain, settings.chainId);
-    await writer.rebuild();
-    await writer.catchUp();
-  } finally {
-    await database.close();
-  }
+  await using database = await openDatabase(settings);
+  const writer = await IndexWriter.open(database.writer, chain, settings.chainId);
+  await writer.rebuild();
+  await writer.catchUp();
 }
 
 /** Reads only this node's copies. A damaged copy counts as missing, because the node replaces it by itself. */

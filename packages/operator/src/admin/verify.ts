@@ -63,31 +63,27 @@ export async function verifyChain({
   checkSignatures,
 }: VerifyOptions): Promise<VerifySummary> {
   checkSnapshotPath(snapshot);
-  const chain = await openStoppedChain(home);
+  await using chain = await openStoppedChain(home);
+  const { start, source } = chain;
+  requireOwnVersion(source);
+  checkAllFiles(source.path);
+  // The node cannot start with a damaged WAL, so the data is not intact without this check.
+  await readWalRecords(chain.paths.wal, start.chain);
+  // L-23: Opening the state checks that the stored entries match the root of the last block.
+  const { head } = openState(nodeLedger, start.chain, source);
+  await verifyPages(chain, head);
+  const canReplay = snapshot !== undefined || !lacksBase(chain, head.height);
+  const replay = canReplay ? await startReplay(chain, snapshot, head.height) : undefined;
+  const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
   try {
-    const { start, source } = chain;
-    requireOwnVersion(source);
-    checkAllFiles(source.path);
-    // The node cannot start with a damaged WAL, so the data is not intact without this check.
-    await readWalRecords(chain.paths.wal, start.chain);
-    // L-23: Opening the state checks that the stored entries match the root of the last block.
-    const { head } = openState(nodeLedger, start.chain, source);
-    await verifyPages(chain, head);
-    const canReplay = snapshot !== undefined || !lacksBase(chain, head.height);
-    const replay = canReplay ? await startReplay(chain, snapshot, head.height) : undefined;
-    const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
-    try {
-      const summary = await new ChainVerifier(chain, head, replay, senders).run();
-      const detail =
-        replay && compareDigests("the root of the latest state", head.root, replay.state.head.root);
-      const inState = detail === undefined ? undefined : { height: head.height, detail };
-      return { ...summary, difference: summary.difference ?? inState ?? verifyStorage(chain, head.height) };
-    } finally {
-      await senders?.close();
-      await replay?.close();
-    }
+    const summary = await new ChainVerifier(chain, head, replay, senders).run();
+    const detail =
+      replay && compareDigests("the root of the latest state", head.root, replay.state.head.root);
+    const inState = detail === undefined ? undefined : { height: head.height, detail };
+    return { ...summary, difference: summary.difference ?? inState ?? verifyStorage(chain, head.height) };
   } finally {
-    await chain.close();
+    await senders?.close();
+    await replay?.close();
   }
 }
 

@@ -138,7 +138,7 @@ export async function writeArchive(
   encryption: Encryption,
   expectedBytes = 0,
 ): Promise<string> {
-  const temporary = `${to}.${randomBytes(4).toString("hex")}.new`;
+  const temporary = `${to}.${randomBytes(4).toHex()}.new`;
   try {
     const { readable, controller } = createTarPacker();
     pack(entries, controller).catch((error: unknown) => controller.error(error));

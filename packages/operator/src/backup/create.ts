@@ -75,7 +75,7 @@ async function stage(home: string, to: string): Promise<{ readonly height: Heigh
 }
 
 function stagingPathIn({ data }: HomePaths): string {
-  return resolve(data, `backup-${process.pid}-${randomBytes(4).toString("hex")}`);
+  return resolve(data, `backup-${process.pid}-${randomBytes(4).toHex()}`);
 }
 
 /** Runs `use` on a temporary home that has only a copy of the data. Its history files must not be changed. */

@@ -634,6 +634,9 @@ export async function runNode(
 
 /** Prints the error that ended a command, and returns the exit code. */
 function reportError(error: unknown, io: ProgramIo): number {
+  // A disposal that fails after another error throws a wrapper, which has no code.
+  if (error instanceof SuppressedError) return reportError(error.error, io);
+
   // Commander has already printed its message or the help text.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
 

@@ -48,20 +48,16 @@ function isCertified({ start, source, blocks }: StoppedChain, checkpoint: Checkp
 
 /** A node trusts its WAL, so the WAL may keep only a checkpoint that the validators have signed. */
 async function keepOnlyCheckpoint(home: string, from: Height, certifiedTo: Height): Promise<void> {
-  const chain = await openStoppedChain(home);
+  await using chain = await openStoppedChain(home);
   const { paths, start } = chain;
-  try {
-    const checkpoint = await latestCheckpoint(paths.wal, start.chain, certifiedTo);
-    if (checkpoint === undefined ? from > 0 : !isCertified(chain, checkpoint, from)) {
-      throw refused(
-        `the backup has no checkpoint from height ${from} onwards that the validators have signed. Get another backup, or an older snapshot.`,
-      );
-    }
-    rmSync(paths.wal, { recursive: true });
-    await createCheckpointWal(paths.wal, start.chain, checkpoint);
-  } finally {
-    await chain.close();
+  const checkpoint = await latestCheckpoint(paths.wal, start.chain, certifiedTo);
+  if (checkpoint === undefined ? from > 0 : !isCertified(chain, checkpoint, from)) {
+    throw refused(
+      `the backup has no checkpoint from height ${from} onwards that the validators have signed. Get another backup, or an older snapshot.`,
+    );
   }
+  rmSync(paths.wal, { recursive: true });
+  await createCheckpointWal(paths.wal, start.chain, checkpoint);
 }
 
 /** Removes everything from the copy that no certificate covers, and returns its height. */

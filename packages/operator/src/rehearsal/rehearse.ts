@@ -110,15 +110,11 @@ async function indexRecords(copy: HomePaths, chainId: string, report: RehearsalR
   const startMs = performance.now();
   const chain = await readStoppedChain(copy.chain);
   try {
-    const database = await openDatabase({ path: copy.index, url: "", chainId });
-    try {
-      const writer = await IndexWriter.open(database.writer, chain, chainId);
-      while (writer.committed === undefined) {
-        await writer.step(chain.height);
-        reportProgress("Building the search index", writer.progress);
-      }
-    } finally {
-      await database.close();
+    await using database = await openDatabase({ path: copy.index, url: "", chainId });
+    const writer = await IndexWriter.open(database.writer, chain, chainId);
+    while (writer.committed === undefined) {
+      await writer.step(chain.height);
+      reportProgress("Building the search index", writer.progress);
     }
   } finally {
     await chain.close();

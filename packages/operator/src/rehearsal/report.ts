@@ -22,9 +22,8 @@ export class RehearsalReport {
 
   /** `message` must not name a single record, transaction or timer. */
   add(level: Level, message: string, example: string): void {
-    const finding = this.findings.get(message) ?? { level, message, example, count: 0 };
+    const finding = this.findings.getOrInsert(message, { level, message, example, count: 0 });
     finding.count++;
-    this.findings.set(message, finding);
   }
 
   /** Reports an error, so that the remaining steps still run. */

@@ -164,16 +164,12 @@ async function importBase(
   snapshot: string,
   lastHeight: Height,
 ): Promise<readonly SetChange[]> {
-  const file = SnapshotFile.open(start, snapshot);
-  try {
-    // Y-1: the WAL must have a checkpoint from which the stored blocks continue.
-    if (file.head.height > lastHeight) {
-      const detail = `the snapshot is at height ${file.head.height}, but this node is at height ${lastHeight}`;
-      throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
-    }
-    await importState(start, path, file);
-    return file.changes;
-  } finally {
-    file.close();
+  using file = SnapshotFile.open(start, snapshot);
+  // Y-1: the WAL must have a checkpoint from which the stored blocks continue.
+  if (file.head.height > lastHeight) {
+    const detail = `the snapshot is at height ${file.head.height}, but this node is at height ${lastHeight}`;
+    throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
   }
+  await importState(start, path, file);
+  return file.changes;
 }

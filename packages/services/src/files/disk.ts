@@ -27,10 +27,6 @@ export async function* readChunks(path: string, { start, end }: ByteRange): Chun
 
 /** Flushes a file or a directory. */
 export async function flush(path: string): Promise<void> {
-  const handle = await open(path, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, "r");
+  await handle.sync();
 }

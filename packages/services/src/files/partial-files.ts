@@ -38,15 +38,11 @@ export class PartialFiles {
     if (!hasReserve(this.root, this.freeBytesMin + bytes.length)) {
       throw new DiskFull(`the free space in ${this.root} is below files.min-free-mib`);
     }
-    const handle = await open(this.pathOf(name), "a", 0o600);
-    try {
-      await handle.appendFile(bytes);
-      const { size } = await handle.stat();
-      if (size % SYNC_BYTES < bytes.length) await handle.datasync();
-      return size;
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(this.pathOf(name), "a", 0o600);
+    await handle.appendFile(bytes);
+    const { size } = await handle.stat();
+    if (size % SYNC_BYTES < bytes.length) await handle.datasync();
+    return size;
   }
 
   remove(name: string): Promise<void> {

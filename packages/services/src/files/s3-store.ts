@@ -182,15 +182,11 @@ export class S3Store implements FileStore {
 /** At least one part. Each is valid only until the next one is requested. */
 async function* partsOf(path: string, size: number): AsyncIterable<Uint8Array<ArrayBuffer>> {
   const buffer = new Uint8Array(Math.min(size, PART_BYTES));
-  const handle = await open(path, "r");
-  try {
-    for (let offset = 0; offset === 0 || offset < size; offset += PART_BYTES) {
-      const length = Math.min(PART_BYTES, size - offset);
-      const { bytesRead } = await handle.read(buffer, 0, length, offset);
-      if (bytesRead !== length) throw new Error(`${path} is shorter than ${size} bytes`);
-      yield buffer.subarray(0, length);
-    }
-  } finally {
-    await handle.close();
+  await using handle = await open(path, "r");
+  for (let offset = 0; offset === 0 || offset < size; offset += PART_BYTES) {
+    const length = Math.min(PART_BYTES, size - offset);
+    const { bytesRead } = await handle.read(buffer, 0, length, offset);
+    if (bytesRead !== length) throw new Error(`${path} is shorter than ${size} bytes`);
+    yield buffer.subarray(0, length);
   }
 }

@@ -16,7 +16,7 @@ export {
 
 export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
 
-export interface Database {
+export interface Database extends AsyncDisposable {
   /** The connection for transactions. The caller must not run two at once. */
   readonly writer: Sql;
   /** Sees committed data only. */

@@ -126,7 +126,7 @@ export function recordSource<Kind extends IdKind, V>(
     const queuesByParty = new Map<string, string>();
     for (const { queue, partiesOf } of sections) {
       for (const party of partyTexts(partiesOf(record, context))) {
-        if (!queuesByParty.has(party)) queuesByParty.set(party, queue);
+        queuesByParty.getOrInsert(party, queue);
       }
     }
     if (queuesByParty.size === 0) return [];

@@ -51,6 +51,7 @@ export async function openPostgres(url: string): Promise<Database> {
       reader: postgresSql(readers),
       limitedReader: postgresSql(readers),
       close,
+      [Symbol.asyncDispose]: close,
     };
   } catch (error) {
     await close();

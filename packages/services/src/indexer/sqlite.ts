@@ -60,15 +60,17 @@ export function openSqlite(path: string, rowsExaminedMax = ROWS_EXAMINED_MAX): D
   try {
     const reader = new Sqlite(path, { readOnly: true, setup: `PRAGMA cache_size = -${READER_CACHE_KIB}` });
     defineRegexp(reader);
+    const close = () => {
+      reader.close();
+      writer.close();
+      return Promise.resolve();
+    };
     return {
       writer: sqliteSql(writer),
       reader: sqliteSql(reader),
       limitedReader: limitedSqlOf(reader, rowsExaminedMax),
-      close() {
-        reader.close();
-        writer.close();
-        return Promise.resolve();
-      },
+      close,
+      [Symbol.asyncDispose]: close,
     };
   } catch (error) {
     writer.close();

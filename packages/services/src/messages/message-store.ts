@@ -87,12 +87,8 @@ function conditionOf(
 
 /** Copies a consistent state of the database, also while a node writes to it. */
 export function copyMessages(from: string, to: string): void {
-  const database = new Sqlite(from, { readOnly: true });
-  try {
-    database.run("VACUUM INTO ?", [to]);
-  } finally {
-    database.close();
-  }
+  using database = new Sqlite(from, { readOnly: true });
+  database.run("VACUUM INTO ?", [to]);
 }
 
 export class MessageStore {

@@ -2,7 +2,6 @@
 import {
   type AuthenticationExtensionsClientOutputs,
   base64URLStringToBuffer,
-  bufferToBase64URLString,
   startAuthentication,
   startRegistration,
 } from "@simplewebauthn/browser";
@@ -20,7 +19,7 @@ const RANDOM_BYTES = 16;
 export const NO_PRF = "PASSKEY_NO_PRF";
 
 function base64Of(bytes: Uint8Array): string {
-  return bufferToBase64URLString(Uint8Array.from(bytes).buffer);
+  return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
 function randomBytes(): Uint8Array {

@@ -49,16 +49,12 @@ function ignoreMissing(error: unknown): undefined {
 }
 
 async function readBytes({ path, inode }: LogFile, position: number, length: number): Promise<Buffer> {
-  const handle = await open(path, "r");
-  try {
-    if (inode !== undefined && (await handle.stat({ bigint: true })).ino !== inode) {
-      throw new Error(`${path} was rotated while it was read`);
-    }
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, position);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await handle.close();
+  await using handle = await open(path, "r");
+  if (inode !== undefined && (await handle.stat({ bigint: true })).ino !== inode) {
+    throw new Error(`${path} was rotated while it was read`);
   }
+  const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, position);
+  return buffer.subarray(0, bytesRead);
 }
 
 /**

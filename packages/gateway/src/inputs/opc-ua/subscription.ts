@@ -48,9 +48,7 @@ class NotificationQueue {
     this.sequenceNumber = sequenceNumber;
     const changes = (notificationData ?? []).filter((it) => it instanceof DataChangeNotification);
     for (const { clientHandle, value } of changes.flatMap((it) => it.monitoredItems ?? [])) {
-      const values = this.values.get(clientHandle) ?? [];
-      this.values.set(clientHandle, values);
-      values.push(value);
+      this.values.getOrInsert(clientHandle, []).push(value);
       this.count++;
     }
     this.wake?.();

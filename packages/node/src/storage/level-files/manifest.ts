@@ -170,10 +170,9 @@ export class Manifest {
 
   private addToLevel(table: TableFile): void {
     if (this.levels === undefined) return;
-    const tables = this.levels.get(table.level) ?? [];
+    const tables = this.levels.getOrInsert(table.level, []);
     const at = firstIndex(tables.length, (it) => compareTables(must(tables[it], "a table"), table) > 0);
     tables.splice(at, 0, table);
-    this.levels.set(table.level, tables);
   }
 
   private removeFromLevel(table: TableFile): void {

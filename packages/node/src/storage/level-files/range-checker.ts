@@ -87,8 +87,7 @@ export class RangeChecker {
       if (round.size > CACHED_INDEXES_MAX) round.clear();
       if (!round.has(table)) cached?.checkMetadata(fd);
       const index = this.remember(table, cached ?? new TableIndex(table, fd));
-      const checked = round.get(table) ?? new Set();
-      round.set(table, checked);
+      const checked = round.getOrInsertComputed(table, () => new Set());
       const [first, last] = blocks ?? index.blocksBetween(from, to);
       for (let block = first; block <= last; block++) {
         if (!checked.has(block)) index.checkBlock(fd, block);

@@ -3,12 +3,8 @@ import { dirname } from "node:path";
 import type { Disk, DiskFile } from "../disk.ts";
 
 export function readWholeFile(disk: Disk, path: string): Uint8Array {
-  const file = disk.open(path, "read");
-  try {
-    return file.read(0, file.size());
-  } finally {
-    file.close();
-  }
+  using file = disk.open(path, "read");
+  return file.read(0, file.size());
 }
 
 /** Opens a file for `use`, and syncs it afterwards. */
@@ -17,13 +13,9 @@ export async function changeFile(
   path: string,
   use: (file: DiskFile) => Promise<void> | void,
 ): Promise<void> {
-  const file = disk.open(path, "write");
-  try {
-    await use(file);
-    await file.sync();
-  } finally {
-    file.close();
-  }
+  using file = disk.open(path, "write");
+  await use(file);
+  await file.sync();
 }
 
 /**

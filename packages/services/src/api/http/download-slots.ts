@@ -15,8 +15,7 @@ export class DownloadSlots {
   /** Throws a `Problem` if a limit is reached. Otherwise returns a function to call once at the end. */
   acquire(address: string, group: Payer["group"]): () => void {
     const { byGroup, limits } = this;
-    const addresses = byGroup.get(group) ?? [];
-    byGroup.set(group, addresses);
+    const addresses = byGroup.getOrInsert(group, []);
     if (addresses.filter((it) => it === address).length >= limits.downloadsPerClient) {
       throw new Problem("TOO_MANY_REQUESTS", "This address has too many downloads in progress.", RETRY_AFTER);
     }

@@ -72,9 +72,8 @@ function listsOf(
 
   const rolesByReader = new Map<string, string[]>();
   for (const { participant, role } of all) {
-    const roles = rolesByReader.get(participant);
-    if (roles === undefined) rolesByReader.set(participant, [role]);
-    else if (!roles.includes(role)) roles.push(role);
+    const roles = rolesByReader.getOrInsert(participant, []);
+    if (!roles.includes(role)) roles.push(role);
   }
 
   const lists: List[] = [];

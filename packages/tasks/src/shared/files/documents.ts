@@ -55,9 +55,9 @@ export function returnUnstored(client: TaskClient, documents: readonly (Document
       saveText(document.name, document.text);
     } else {
       // A terminal does not preserve white space or control characters.
-      const bytes = Array.from(new TextEncoder().encode(document.text), (byte) => String.fromCharCode(byte));
+      const base64 = new TextEncoder().encode(document.text).toBase64();
       client.warn(
-        `This is the only copy of ${document.name}. Decode it from Base64 and keep it: ${btoa(bytes.join(""))}`,
+        `This is the only copy of ${document.name}. Decode it from Base64 and keep it: ${base64}`,
       );
     }
   }
