@@ -1,5 +1,5 @@
 /** N-376: builds an earlier release with its own scripts, lockfile and tools. */
-import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, mkdtempSync, renameSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest, run } from "./checkout.ts";

@@ -134,7 +134,9 @@ export class KeyStore {
 
   /** Reads a key file outside the store, such as a node's validator key. */
   readFile(path: string, label = path): Promise<SecretKey> {
-    return this.unlocked.getOrInsertComputed(path, () => readKeyFile(path, () => this.passphraseOf(path, label)));
+    return this.unlocked.getOrInsertComputed(path, () =>
+      readKeyFile(path, () => this.passphraseOf(path, label)),
+    );
   }
 
   /** Opens a validator key, which may be in an HSM (N-570). */

@@ -203,7 +203,9 @@ export class Applications {
         op("participant.admit", { key, proof: details.proof, digest, country, recoveryCode }),
       );
 
-    const running = this.admitting.getOrInsertComputed(name, () => submit().finally(() => this.admitting.delete(name)));
+    const running = this.admitting.getOrInsertComputed(name, () =>
+      submit().finally(() => this.admitting.delete(name)),
+    );
 
     await running.catch((error: unknown) => {
       const code = error instanceof TransactionError ? error.code : undefined;

@@ -131,3 +131,14 @@ test("N-553 an exhausted quota, for which Node.js has no error code, counts as a
   const received = deserializeError(serializeError(error, { code: "EXECUTOR_FAILED", at: "executor" }));
   expect([error, received].filter(isOutOfSpace)).toEqual([error, received]);
 });
+
+test("N-553 a full disk is reported when a file fails to close after another error", () => {
+  const closing = new NodeError("STORE_IO", {
+    at: "/chain",
+    cause: new Error("ENOSPC: no space left on device"),
+  });
+  const error = new SuppressedError(closing, new Error("an earlier error"));
+  const received = deserializeError(serializeError(error, { code: "EXECUTOR_FAILED", at: "executor" }));
+  expect(received.code).toBe("STORE_IO");
+  expect(isOutOfSpace(received)).toBe(true);
+});

@@ -56,9 +56,7 @@ export function returnUnstored(client: TaskClient, documents: readonly (Document
     } else {
       // A terminal does not preserve white space or control characters.
       const base64 = new TextEncoder().encode(document.text).toBase64();
-      client.warn(
-        `This is the only copy of ${document.name}. Decode it from Base64 and keep it: ${base64}`,
-      );
+      client.warn(`This is the only copy of ${document.name}. Decode it from Base64 and keep it: ${base64}`);
     }
   }
 }
