@@ -102,7 +102,8 @@ export class ConnectionLimiter {
     };
     this.uses++;
 
-    this.bySource.getOrInsertComputed(source, () => new Set()).add(connection);
+    const ofSource = this.bySource.getOrInsertComputed(source, () => new Set());
+    ofSource.add(connection);
     this.byEndpoints.set(endpoints, connection);
     socket.once("close", () => this.close(connection));
 
