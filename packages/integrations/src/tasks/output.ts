@@ -56,7 +56,7 @@ interface Output {
 
 function once<T>(context: Context, key: unknown, read: () => Promise<T>): Promise<T>;
 function once({ reads }: Context, key: unknown, read: () => Promise<unknown>): Promise<unknown> {
-  return reads.getOrInsertComputed(key, () => read());
+  return reads.getOrInsertComputed(key, read);
 }
 
 async function linked<K, V>(context: Context, space: Keyspace<K, V>, id: unknown): Promise<V | undefined> {

@@ -56,7 +56,7 @@ export class Custodian {
   }
 
   private cached(name: string, make: () => Promise<ShareResponse | undefined>) {
-    const response = this.responses.getOrInsertComputed(name, () => make());
+    const response = this.responses.getOrInsertComputed(name, make);
     const oldest =
       this.responses.size > CACHED_RESPONSES_MAX ? this.responses.keys().next().value : undefined;
     if (oldest !== undefined) this.responses.delete(oldest);
