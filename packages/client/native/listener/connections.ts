@@ -102,8 +102,8 @@ export class ConnectionLimiter {
     };
     this.uses++;
 
-    const ofSource = this.bySource.get(source) ?? new Set();
-    this.bySource.set(source, ofSource.add(connection));
+    const ofSource = this.bySource.getOrInsertComputed(source, () => new Set());
+    ofSource.add(connection);
     this.byEndpoints.set(endpoints, connection);
     socket.once("close", () => this.close(connection));
 
