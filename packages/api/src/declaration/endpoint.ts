@@ -11,10 +11,11 @@
  * parameters, `B` for the body and `R` for the response.
  *
  * What the types do not check:
- * - `visibility` only decides who may call the endpoint. With `filtered` or `parties`, the handler must itself leave
- *   out what the caller may not read. A private channel requires sign-in whatever the visibility, except for sign-in
- *   itself.
- * - A call passes everything in one object, so path and query parameters need distinct names, and none may be `body`.
+ * - `visibility` only decides who may call the endpoint, and only in members mode. With `filtered` or `parties`, the
+ *   handler must itself leave out what the caller may not read. A private channel requires sign-in whatever the
+ *   visibility, except for sign-in itself.
+ * - A call passes everything in one object, so path and query parameters need distinct names, and none may be `body` or
+ *   a request option, such as `signal`.
  * - `problems` is documentation. Nothing stops a handler from throwing a code that is not listed.
  */
 import { assert, type Schema } from "@touchmark/core";

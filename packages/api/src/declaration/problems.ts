@@ -12,9 +12,9 @@
  *   status. The ledger's domains declare these codes, and this file only lists them.
  *
  * What must stay true:
- * - `mayExecute` is false only if no node can ever accept the bytes. A client may then sign a replacement, and a wrong
- *   answer would let both execute. A new rejection that depends on one node's clock, load or history must therefore be
- *   added to `LOCAL_REJECTIONS`.
+ * - `mayExecute` is false only if no node can ever accept the bytes. A client that trusts the node may then sign a
+ *   replacement, and a wrong answer would let both execute. A new rejection that depends on one node's clock, load or
+ *   history must therefore be added to `LOCAL_REJECTIONS`.
  * - The three stages share one map of codes. If two define the same code, only one description survives.
  */
 import { boolean, integer, optional, type Rejection, type RejectionData, text, tuple } from "@touchmark/core";

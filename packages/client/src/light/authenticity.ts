@@ -1,7 +1,7 @@
 /**
  * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), which is the public part of a
- * unit's records, with proofs. It therefore needs no key and no trust in the node. Only a unit with an unpaid royalty
- * needs more. See docs/spec/manufacturing/authenticity.md.
+ * unit's records, with proofs. It therefore needs no key and no trust in the node. Only for an unpaid royalty does it
+ * also read private records: the unit and its order, if the caller may. See docs/spec/manufacturing/authenticity.md.
  *
  * The subject is a unit, one of its seals, a piece or a batch. The check collects reasons, each of which is one finding
  * against the subject. The result is that of the most serious reason, and "genuine" means that there is none. A piece

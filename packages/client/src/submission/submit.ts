@@ -14,7 +14,7 @@
  *   expired      A proven receipt, or a proof that no block in the period of validity has the transaction.
  *   rejected     A defect that the client finds in the bytes itself, such as a wrong signature.
  *
- * Without a trust point, it returns the node's claim with `isVerified` false, as it always does for "received".
+ * Without a trust point, the first two are the node's claim, and `isVerified` is false. "received" is always a claim.
  *
  * A denial is a response that a retry is unlikely to change. If all nodes deny the transaction in a row, or time runs
  * out, the submitter throws OUTCOME_PENDING. After that or any other error, the transaction may still execute. A caller

@@ -1,7 +1,8 @@
 /**
  * A task is one action of a user, such as placing an order, and is declared once with `task({...})`. The declaration
- * yields the SDK function, the command with its help and completion, the form and the buttons in the web app, and the
- * choices in the inbox. The value that `task` returns is both the SDK function and the declaration's properties.
+ * yields the SDK function, the command with its help and completion, the form and the buttons in the web app, the
+ * choices in the inbox and, for most tasks, an HTTP route on a company's server. The value that `task` returns is both
+ * the SDK function and the declaration's properties.
  *
  * A call passes through these parts of the declaration:
  *

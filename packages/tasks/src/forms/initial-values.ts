@@ -2,13 +2,13 @@
  * Starts a form from its record, and finds what the user has changed. This applies to a task that declares `initial`,
  * such as one that edits a record. Commands and the SDK do not use it.
  *
- * The initial values are the record's contents as text, and the entries are what the form holds now. The two interfaces
- * disagree about an empty optional field. A task takes it to mean "keep the record's value". A user who empties a
+ * The initial values are the record's contents as text, and the entries are what the form holds now. The form and the
+ * task disagree about an empty optional field. A task takes it to mean "keep the record's value". A user who empties a
  * filled field means "remove it". This file translates from the form to the task:
  *
  *   unchanged   The field is left out, unless it is required.
  *   changed     The field is sent.
- *   emptied     In an edit, this is an error, because the task would silently keep the value.
+ *   emptied     In an edit (`isEdit`), this is an error, because the task would silently keep the value.
  *
  * Unchanged text is left out because it can be rounded or out of date. Sending it could alter an exact value, or undo a
  * change that someone made after the form was opened. In an edit, the optional cells of a row follow the same rules.

@@ -9,7 +9,8 @@
  * The person who wrote the operations, and the node, may both want to mislead the reader. So these rules must hold:
  *
  * - Names, units and currencies come from the operations and from proven records, never from a form or a node's index.
- *   Some text is still another party's choice, such as a reference or a batch number in a packing list.
+ *   Some text is still another party's choice, such as a reference or a batch number in a packing list. The reasons for
+ *   a warning come from the node, and a managed account's name from the option `staffName`.
  * - Titles, values and warnings pass through `printable`, and free text in a title is quoted unless it is one word.
  *   Otherwise that text could imitate another line, or the words around it.
  * - A record that is private or missing does not make the description fail, because an approver must still be able to

@@ -4,8 +4,9 @@
  *
  * A shape is the schema's description of one value. A scope is an object of the operation with its shapes, linked to
  * the object that contains it. A number means nothing alone: 2500 can be 25.00 EUR or 2.5 g. `scope.ts` finds its
- * currency or unit in the enclosing scopes, or in the proven records that they name. If that fails for a quantity or an
- * amount, the text says that it is unknown, and `hasGaps` makes the summary warn of it.
+ * currency or unit in the enclosing scopes, or in the proven records that they name. A quantity for which they name
+ * nothing is in pieces. Otherwise, if the search fails, the text says that the unit or currency is unknown, and
+ * `hasGaps` makes the summary warn of it.
  *
  * Fields of the operation and of its `SECTIONS` each get a line, as does each object in a list. Anything deeper is
  * inline, which means that it is joined into its parent's line. A quantity and the fields that name its goods become
@@ -14,7 +15,8 @@
  * A shape does not say everything, so the tables below classify fields by name, across all operations. Check them when
  * you add a field. Approvers sign what these lines show, and these values are hidden from them:
  *
- * - Always: absent and empty values, and a currency or unit that is shown with its number.
+ * - Always: empty values, a currency or unit that is shown with its number, and absent values, except for the
+ *   `DECISIVE_FIELDS` of `describe.ts`.
  * - Unless `isComplete` is set: most digests, `TECHNICAL` fields, a zero outside `SHOWN_IF_ZERO`, and an inline false.
  *
  * A field that decides who gets money, goods or access must not be hidden by one of these rules.

@@ -13,8 +13,9 @@
  * Items have no proof, so a node can omit or invent them. An item only points to a record, and the task that acts on it
  * must read that record itself. The filter by role is not access control. A role that no action names sees all items.
  *
- * A missing item means that there is nothing to do only if `isComplete` is true. A source that fails must therefore
- * throw or clear that flag, and never just return fewer items.
+ * `isComplete` is false if a source of items failed or was cut short, or if `next` has a further page. True is still
+ * the node's claim, and covers only the requested groups from the cursor on. A source that fails must throw or clear
+ * that flag. If it just returned fewer items, the user would see nothing to do.
  */
 
 import {

@@ -4,13 +4,15 @@
  * that sends or consumes goods is checked only once `usedGoods` lists it.
  *
  * Used goods are the lots and units that an operation sends or consumes, also inside a request for approval. Returns to
- * a supplier and write-offs do not count, because they are how a company gets rid of bad goods. A warning is either a
- * past best-before date or a mark, which is the ledger's note of a recall, a failed inspection or a similar problem.
+ * a supplier and write-offs do not count, because they are how a company gets rid of bad goods. Nor does a unit that a
+ * carrier or a workshop offers for its owner. `job.produce` is skipped, because its lots were checked when the job was
+ * opened. A warning is either a past best-before date or a mark, which is the ledger's note of a recall, a failed
+ * inspection or a similar problem.
  *
- * A warning is acknowledged in one of two ways. The caller sets the task's field `acknowledgeWarnings`, or the host has
- * declared that it asks the user separately. Otherwise the step fails before it is signed. A failure that has been
- * resolved is shown, but needs no acknowledgement. This check is the client's own: acknowledging a warning does not
- * make the ledger accept goods that it refuses, such as blocked ones.
+ * A warning is acknowledged in one of two ways. The caller sets the task's field `acknowledgeWarnings`, or the client
+ * has the option `asksForAcknowledgement`, and so asks the user separately. Otherwise the step fails before it is
+ * signed. A failure that has been resolved is shown, but needs no acknowledgement. This check is the client's own:
+ * acknowledging a warning does not make the ledger accept goods that it refuses, such as blocked ones.
  *
  * A node must not be able to make marked or expired goods look clean. Dates and the existence of a mark are therefore
  * read with proofs, and only the reasons for a mark come from the node's index. If the node denies a read, that is

@@ -5,15 +5,15 @@
  *   1. The step is tried as usual. Its preview or the ledger refuses it with APPROVAL_NEEDED.
  *   2. The user confirms, and signs `approval.request` with the step's operations and their highest cost.
  *   3. The task stops with APPROVAL_PENDING.
- *   4. An approver signs a transaction that contains exactly those operations, which executes them.
+ *   4. An approver signs `approval.approve` followed by exactly those operations, which executes them.
  *   5. The user repeats the task. The step returns the approver's receipt, and the remaining steps follow.
  *
- * The run stores the request's transaction under a key of its own, beside that of the step. A repeat must look there
- * first. If it tried the step first, the operations could execute twice: once for the staff member, whose limit may
- * allow them by then, and once for the approver. The step is tried again only if the request's transaction has provably
- * failed.
+ * The run (`run.ts`) stores the request's transaction under a key of its own, beside that of the step. A repeat must
+ * look there first. If it tried the step first, the operations could execute twice: once for the staff member, whose
+ * limit may allow them by then, and once for the approver. The step is tried again only if the request's transaction
+ * has provably failed.
  *
- * A rejected or expired request ends the run. So does a pending request of a task that has only one step, because
+ * A rejected or expired request ends the run. So does a pending request of a task that uses `submitOnly`, because
  * nothing is left to resume. Without an idempotency key, repeating the task then makes a new request.
  *
  * The cost and the effects on goods come from the details of the refusal, which can be a node's unproven claim. The

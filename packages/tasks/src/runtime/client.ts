@@ -14,9 +14,10 @@
  *   confirm   The user accepts each summary, which states what the step does and costs.
  *   review    The host sees the operations, and may choose another key, such as a session's.
  *   sign      Deadlines can be computed again first, because the user may have taken minutes to answer.
- *   submit    The signed bytes are stored, and then sent until their outcome is proven.
+ *   submit    The signed bytes are stored, and then sent until their outcome is proven or the submitter gives up.
  *
- * Without a preview, summaries are shown during the build. A dry run stops after the preview.
+ * Without a preview, and in a dry run, summaries are shown during the build. `confirmNow` and `checkBeforeUpload` also
+ * show them early. A dry run stops after the preview.
  *
  * Some refusals, such as a full block, make the step start again. Every such retry must go through `submitOnce`, which
  * signs new bytes only if the stored ones provably never execute. Any other way to sign could execute the step twice.

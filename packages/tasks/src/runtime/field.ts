@@ -15,8 +15,9 @@
  * Fields are immutable, because tasks share them. Each modifier, such as `optional`, returns a copy.
  *
  * The same entries must identify the same request when a user repeats an interrupted task. If they did not, the repeat
- * would start a new run, and could pay twice. So the result of `identify` must not depend on the time, and a kind that
- * resolves a name whose meaning can change must do so through `FieldContext.lookUp`.
+ * would start a new run (`run.ts`) instead of resuming, and could pay twice. So the result of `identify` must not
+ * depend on the time or the ledger, and a kind that resolves a name whose meaning can change must do so through
+ * `FieldContext.lookUp`.
  */
 import { InputError } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";

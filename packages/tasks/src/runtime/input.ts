@@ -3,9 +3,9 @@
  * call of a task, and its values are complete before the task's first step.
  *
  * A field takes the first of these that exists: a given value, which a program passes already typed; the user's
- * entries, which are parsed; and the field's default text. Fields can depend on each other, as an amount depends on its
- * currency. Each value is therefore computed on first use and only once, so that all dependent fields and the task see
- * the same one. The dependencies must have no cycle.
+ * entries, which are parsed; the field's default text; and, for a field with `isInferred`, the task's currency. Fields
+ * can depend on each other, as an amount depends on its currency. Each value is therefore computed on first use and
+ * only once, so that all dependent fields and the task see the same one. The dependencies must have no cycle.
  *
  * The currency decides how many minor units "2.50" is, so a wrong currency also changes the amount. It comes from the
  * first of these sources:
@@ -15,8 +15,9 @@
  * - In both cases, last: the network's only currency. That list has no proof, so `runTask` makes sure that the user
  *   gets a summary before such amounts are signed.
  *
- * `names` records what each name and the currency were resolved to. `saved-names.ts` stores it and supplies it to a
- * repeated request, which then gets the same values and resumes the same run.
+ * `names` records what the currency and each name that passes through `lookUp` were resolved to. For `performTask`,
+ * `saved-names.ts` stores it and supplies it to a repeated request, which then gets the same values and resumes the
+ * same run.
  */
 
 import { InputError } from "@touchmark/client";

@@ -15,8 +15,11 @@
  * - All the entries that they read are from one height.
  * - A second preview, after a short delay, also refuses.
  *
- * The result is "unknown" if a needed entry cannot be read, or after too many requests. "ok" is no guarantee, because
- * the state can change before the transaction executes.
+ * A node can still cause a false refusal, because the absence of a blinded key has no proof (T-19).
+ *
+ * The result is "unknown" if a needed entry cannot be read, after too many requests, or if `previewOperations` cannot
+ * predict it, as for a custom module or a result that depends on the time. "ok" is no guarantee, because the state can
+ * change before the transaction executes.
  */
 
 import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";

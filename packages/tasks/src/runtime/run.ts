@@ -1,10 +1,11 @@
 /**
  * Lets a task with several transactions resume after a crash, without executing any of them twice.
  *
- * A request is a task's name and input, for one key on one chain. An attempt is one call that performs the request, and
- * has one `Run` object. The run is what all attempts share: the entries that are stored under an id derived from the
- * request, or from its idempotency key. An entry is either a step, which is one signed transaction, or a remembered
- * value, such as a salt. Every attempt executes the task from its start, and finds the entries by name.
+ * A request is a task's name and input, for one key and acting participant on one chain. An attempt is one call that
+ * performs the request, and has one `Run` object. The run is what all attempts share: the entries that are stored under
+ * an id derived from the request, or from its idempotency key. An entry is a step, which is one signed transaction, a
+ * step's request for approval, or a remembered value, such as a salt. Every attempt executes the task from its start,
+ * and finds the entries by name.
  *
  * These rules must hold, also for concurrent attempts in other processes:
  *
@@ -12,8 +13,9 @@
  *   therefore executes at most once in a run.
  * - A step's name must mean the same work in every attempt. If a task divides a list into steps, it must remember the
  *   list or name each step after its contents. Otherwise a stored step would be mistaken for different work.
- * - A run that may have changed the ledger is kept after an error, unless the task has ended it explicitly. A finished
- *   run is deleted, so the same request then counts as a new one. With an idempotency key it is kept.
+ * - A run that may have changed the ledger is kept after an error, unless `endWith` or a request for approval
+ *   (`approvals.ts`) has ended it. A finished run is deleted, so the same request then counts as a new one. With an
+ *   idempotency key it is kept.
  * - A step is stored only while the values and executed steps that this attempt relies on are still stored. If another
  *   attempt deletes the run after this one has used such an entry, this one fails instead of repeating the remaining
  *   steps.

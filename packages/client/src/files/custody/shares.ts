@@ -1,6 +1,7 @@
 /**
- * N-192 to N-194: the cryptography that carries the key of an encrypted file from its owner to a reader. Clients and
- * custodians both use it. It does no IO, and does not decide who may read a file.
+ * N-192 to N-194: the cryptography that carries the key of an encrypted file from its owner to a reader. Clients use
+ * it, and so do custodians, which are the validators' operators. It does no IO, and does not decide who may read a
+ * file.
  *
  * The file key travels in three forms:
  *

@@ -1,5 +1,6 @@
 /**
- * Two corrections of the recorded stock: reversing a write-off, and counting.
+ * Two corrections of the recorded stock: reversing a write-off, and counting. A batch is goods that were made or
+ * imported together. A lot is one owner's quantity of a batch or a material.
  *
  * A write-off removes goods from a lot, and the ledger remembers how much of that its owner may still restore. Restored
  * goods keep their origin. Found stock is a surplus that no write-off explains. It has no certificates or serial
@@ -7,17 +8,18 @@
  *
  * A user counts a shelf, but the ledger counts one lot at a time. By default, the shelf is the caller's lots of the
  * batch, with the lots that were restored or found from them. If it left those out, the next count would add the same
- * surplus again. The recorded quantity is the shelf's sum, without the goods that a receipt reported missing. The
- * difference from the counted quantity is divided among the lots, with the named lot last:
+ * surplus again. The count is compared with the sum of these lots, without the goods that a shipment's receiver
+ * reported missing. The difference is divided among the lots, with the named lot last:
  *
- * - A shortage is written off, from found stock first. It never takes goods that a job has reserved.
+ * - A shortage is written off, by default from found stock first. It never takes goods that a job has reserved.
  * - A surplus first restores each lot's write-offs. Only the rest becomes found stock, of the named lot.
  *
  * For example, 50 are on record after a write-off of 3. A count of 55 restores 3 and finds 2.
  *
- * A count is one transaction, so it applies to all lots or to none. Each operation states the lot's recorded quantity,
- * and how many surpluses the ledger has for the batch. The ledger refuses an outdated quantity, and a surplus with an
- * outdated number. A concurrent movement or count therefore cannot make the same correction apply twice.
+ * A count is one transaction, so it applies to all lots or to none. Each operation states its lot's `left`, and in
+ * `surpluses` how often the owner has restored or found stock of the batch. The ledger refuses the operation if `left`
+ * has changed, and refuses a surplus if `surpluses` has changed. A concurrent movement or count therefore cannot make
+ * the same correction apply twice.
  */
 import { InputError, op } from "@touchmark/client";
 import { batchSubjectIn } from "@touchmark/client/light";

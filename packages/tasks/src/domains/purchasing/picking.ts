@@ -2,17 +2,17 @@
  * Chooses the lots and pieces for a shipment or an outside delivery, and the order line that each fills. It signs
  * nothing, and reserves nothing on the ledger.
  *
- * A selection is what the user names. It is handled from the most to the least specific, so that a general request
- * cannot take goods that were named exactly:
+ * A selection is what the user names. Its kinds are handled from the most to the least specific, so that a part cannot
+ * take goods that were named exactly. Lots are handled in the order given:
  *
  *   units            Exactly these.
  *   serial numbers   Exactly these pieces of one batch, or these units.
  *   lots             One lot by its id, or a batch's lots by its number, oldest first.
  *   parts            Any open, unexpired lots of the part, earliest expiry first.
  *
- * With an order and no selection, the parts are those of its lines. Goods with a warning are never chosen for a part.
- * They are chosen for a batch only if all its lots have one. A quantity takes a lot's lowest positions, which are the
- * numbers of its pieces within the batch.
+ * With an order and no selection, the parts are those of its lines. Lots with a mark, such as a recall, are never
+ * chosen for a part. They are chosen for a batch only if all its lots have one. A quantity takes a lot's lowest
+ * positions, which are the numbers of its pieces within the batch.
  *
  * An item is one unit, or a quantity of one lot, for one order line. Lines are filled by due date, so a lot can become
  * several items. A line's tolerance for over-delivery is used only once no other line needs the goods.

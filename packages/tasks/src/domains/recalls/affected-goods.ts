@@ -2,9 +2,10 @@
  * Quarantines or recalls everything of the caller's that contains defective goods. Both tasks trace the goods forwards,
  * derive a plan from the trace, and then carry it out in steps. A quarantine can instead start from an open recall.
  *
- * The roots are the defective goods, and the affected records are the roots and all that was made from them. A company
- * can recall only what it has produced. A source is the first such record on each path from a root. The ledger spreads
- * a recall downstream, so only the sources are recalled:
+ * The roots are the defective goods, and the affected records are the roots and all that was made from them. Without a
+ * certificate, a company can recall only what it has produced. A source is the first such record on each path from a
+ * root. The ledger spreads a recall downstream, so only the sources are recalled. For a whole batch that is itself a
+ * source, its `origins` are recalled instead. For example:
  *
  *   bought steel (root) -> job (source) -> batch of hubs -> customer     The recall reaches these goods.
  *   bought steel (root) -> customer                                      Resold: the supplier must recall them.
@@ -14,9 +15,9 @@
  * to a root, unless the user sets `unproven`. Nothing proves that the list is complete. Known gaps in the trace become
  * notes in the confirmation, and prevent any statement that no customer has the goods.
  *
- * The plan is stored in the run, because the first steps change the trace. The steps that open recalls are named by
- * their index in it, so a resumed run with a new plan would skip or repeat recalls. If no step may have executed, a
- * stored plan is discarded, because goods may have been made since. An idempotency key keeps it.
+ * The plan is stored in the run (`runtime/run.ts`), because the first steps change the trace. The steps that open
+ * recalls are named by their index in it, so a resumed run with a new plan would skip or repeat recalls. If no step may
+ * have executed, a stored plan is discarded, because goods may have been made since. An idempotency key keeps it.
  */
 
 import { InputError, op } from "@touchmark/client";

@@ -1,14 +1,18 @@
 /**
- * F-5, F-7: how a reader gets the key of an encrypted file. `store-file.ts` has put that key on the ledger, as
- * encrypted shares for the custodians and as a whole copy for the owner. There are three ways to it:
+ * F-5, F-7: how a reader gets the key of an encrypted file. `store-file.ts` has put that key on the ledger, as a whole
+ * copy for the owner and as encrypted shares for the custodians, which are the validators' operators. A reader gets it
+ * in one of three ways:
  *
- * - The owner can open its own copy, which needs no transaction. It still works if the custodians fail.
+ * - The owner can open its own copy, which needs no transaction. If the file has custodians, a download still makes a
+ *   request first, and uses the copy only if they fail.
  * - A reader puts a request on the ledger, and then collects a threshold of shares from the custodians.
  * - A direct file has no custodians. Its key comes with a grant, or the owner answers a request (`direct-key.ts`).
  *
  * A request states a reason, which is the reader's right to the file, such as a licence. It also names a recipient: the
  * public key to which the shares are encrypted, so that the nodes that relay them cannot read them. That is normally a
- * new key for each run. For a file that is restricted to certified machines, it is the machine's key.
+ * new key for each run, which is the stored state from which an interrupted task resumes (`runtime/run.ts`). The
+ * recipient is the reader's own key for a direct file, and the machine's key for a file that is restricted to certified
+ * machines.
  *
  * A request appears in the owner's access log, and the first one can cost a fee. So these rules must hold:
  *

@@ -1,15 +1,16 @@
 /**
- * N-197: stores a file for any task. The ledger gets only a record with the file's digest, and nodes get the bytes.
+ * N-197: stores a file for any task. The ledger gets a record with the file's digest, and only nodes get the bytes.
  *
  * A file is public or encrypted. An encrypted file has a new key of its own, the file key. Its record has two digests:
  * `digest` is that of the ciphertext, and `plainDigest` that of the plaintext. The registration carries the file key in
  * encrypted form: a copy for the owner, and a share for each custodian, which is a validator's operator. A direct file
  * has no custodians, so only its owner's side can give the key to a reader. `file-key.ts` is the reader's side.
  *
- *   encrypt into the spool -> register -> upload -> wait for f + 1 copies -> grant access to the readers
+ *   encrypt into the spool -> register -> upload -> wait for replication -> grant access to the readers
  *
- * The spool is the client's local storage for ciphertext. The registration and the grants are steps of a run, so an
- * interrupted call resumes. That depends on these rules:
+ * The spool is the client's local storage for ciphertext. A file is replicated once f + 1 validators hold it, where f
+ * is the number of faulty ones that the chain tolerates. The registration and the grants are steps of a run
+ * (`runtime/run.ts`), so an interrupted call resumes. That depends on these rules:
  *
  * - Encryption is randomised, so the registered ciphertext cannot be made again. It must be in the spool before the
  *   registration is signed, and stay until it is replicated or the registration has provably failed.

@@ -3,9 +3,10 @@
  * `supply-chain.ts` joins both directions, and recalls build on that.
  *
  * The subject is the user's text, such as a batch number or a label. It is first resolved to roots, the records at
- * which the trace starts. A lot stands for its whole batch, so there can be several. A `TraceNode` is a lot, job, unit
- * or shipment, and an edge is a movement of its goods. A position is the number of one piece within its batch. It
- * narrows the trace to that piece, and is dropped at a job or a unit, after which it would mean another piece.
+ * which the trace starts. By default, a lot stands for its whole batch, so there can be several. A `TraceNode` is a
+ * lot, job, unit or shipment, and an edge is a movement of its goods. A position is the number of one piece within its
+ * batch. It narrows the trace to that piece, and is dropped at a job, a unit or a `cameBack` edge, after which it could
+ * mean another piece.
  *
  * The graph comes from a node's index, and is not proven. A caller that signs something because of it must check the
  * records itself, as `recalls/proven-contents.ts` does. Such a check takes the roots as given, so that caller must also
