@@ -12,6 +12,8 @@ export interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly description?: string;
+  /** See docs/compatibility.md. */
+  readonly stability?: "beta";
   readonly license?: string;
   readonly packageManager?: string;
   readonly exports?: Readonly<Record<string, string>>;

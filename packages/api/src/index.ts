@@ -71,6 +71,7 @@ export { openApi, parametersOf, pascalCase } from "./endpoints/openapi.ts";
 export * from "./endpoints/proofs.ts";
 export * from "./endpoints/records.ts";
 export * from "./endpoints/search.ts";
+export { asBeta, BETA_NOTE } from "./endpoints/stability.ts";
 export * from "./endpoints/transactions.ts";
 export * from "./endpoints/upgrade-text.ts";
 export * from "./files/endpoints.ts";

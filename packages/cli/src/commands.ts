@@ -3,7 +3,7 @@ import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import { listsOf, readsOf } from "@touchmark/tasks/internal/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
-import { DOMAINS } from "./domains.ts";
+import { BETA_DOMAINS, DOMAINS } from "./domains.ts";
 import { readCommand } from "./session/read-command.ts";
 import type { SessionOf } from "./session/session.ts";
 import { commandOf } from "./session/suggestions.ts";
@@ -134,7 +134,7 @@ export async function addTopLevelCommands(
   }
 
   for (const domain of domains) {
-    if (!host.disabled.includes(domain.name)) continue;
+    if (!BETA_DOMAINS.includes(domain.name)) continue;
     const tasks = await loadTasks(domain);
     const reads = await readsOf(domain);
     markCommands(program, domain.name, [...tasks, ...reads]);

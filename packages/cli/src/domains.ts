@@ -46,3 +46,6 @@ export const DOMAINS: readonly Domain[] = [
   rewardsDomain,
   channelsDomain,
 ];
+
+/** A domain is beta if it is optional. */
+export const BETA_DOMAINS: readonly string[] = DOMAINS.filter((it) => it.isOptional).map((it) => it.name);

@@ -3,6 +3,7 @@ import { disabledDomainError } from "@touchmark/tasks/internal";
 import { Command, CommanderError } from "commander";
 import { addTopLevelCommands } from "./commands.ts";
 import { checkDomains } from "./domain-check.ts";
+import { BETA_DOMAINS } from "./domains.ts";
 import { domainsOfChain, domainsOfNetwork, type KnownDomains } from "./known-domains.ts";
 import { rootCommand, withGlobalFlags, withOverview } from "./root-command.ts";
 import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
@@ -18,6 +19,7 @@ import { findCommand } from "./terminal/groups.ts";
 import { hideDomains, isOffered, missingDomainOf } from "./terminal/hidden.ts";
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
+import { showStability } from "./terminal/stability.ts";
 import { paint, WARNING_STYLE } from "./terminal/terminal.ts";
 import { TOP_LEVEL_NAMES } from "./top-level.ts";
 
@@ -75,6 +77,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   }
 
   hideDomains(program, disabled);
+  showStability(program, BETA_DOMAINS);
   checkDomains(program, known, sessionOf, () => session);
   acceptYesFlag(program);
   checkCsvFlag(program);

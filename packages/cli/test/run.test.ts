@@ -56,6 +56,26 @@ describe("the command line", () => {
     expect([...TOP_LEVEL_NAMES, "--read-as"].filter((it) => !out.includes(`\n  ${it} `))).toEqual([]);
   });
 
+  test.each([
+    ["--help --all", "channel", "order"],
+    ["order --help", "buy", "create"],
+    ["production --help", "gateway", "batch"],
+    ["chain --help", "op", "status"],
+    ["unit transfer --help", "--core-deposit", "--to"],
+  ])("%s marks %s as beta, and not %s", async (line, beta, stable) => {
+    const { out } = await runWith(...line.split(" "));
+    const entries = out.split(/\n {2}(?=\S)/);
+    const entryOf = (name: string) => entries.find((it) => it.startsWith(`${name} `));
+    expect(entryOf(beta)).toContain("(beta)");
+    expect(entryOf(stable)).not.toContain("(beta)");
+    expect(out).toContain("A minor release can change what is beta.");
+  });
+
+  test("the help of a command in a beta group says that it is beta", async () => {
+    expect((await runWith("trade", "card", "list", "--help")).out).toContain("This command is beta.");
+    expect((await runWith("trade", "offer", "list", "--help")).out).not.toContain("beta");
+  });
+
   test("a command that the short help omits is still suggested", async () => {
     expect((await runWith("governanse")).err).toContain("Did you mean governance?");
   });

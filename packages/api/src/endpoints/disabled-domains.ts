@@ -12,7 +12,7 @@ interface Names {
   readonly omitted: readonly unknown[];
 }
 
-function namesByKind(disabled: readonly string[]): readonly Names[] {
+export function namesByKind(disabled: readonly string[]): readonly Names[] {
   const declared = (select: (domain: Domain) => readonly string[]) => ({
     all: DOMAINS.flatMap(select),
     omitted: DOMAINS.filter((it) => disabled.includes(it.name)).flatMap(select),

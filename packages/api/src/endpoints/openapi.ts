@@ -9,6 +9,7 @@ import {
   isCustomNumber,
   ledgerHeader,
   namesOnlyIn,
+  OPTIONAL_DOMAIN_NAMES,
   registry,
   reputations,
   stateProof,
@@ -32,7 +33,7 @@ import { PROBLEMS, problemDocument } from "../declaration/problems.ts";
 import { createToken } from "../identity/endpoints.ts";
 import { feedEvent } from "./blocks.ts";
 import { withoutDomains } from "./disabled-domains.ts";
-
+import { asBeta, BETA_NOTE, betaRefusalCodes, withBetaMarks } from "./stability.ts";
 import { signedEnvelope, submitResponse, submitTransaction } from "./transactions.ts";
 
 /** An endpoint as a node serves it. */
@@ -196,31 +197,45 @@ function operationOf(route: Route, names: ShapeNames): JsonSchema {
     parameters: [...parametersOf("path", route.parameters), ...parametersOf("query", route.query)],
     responses: { ...Object.fromEntries(successes), ...problemResponses(route, names) },
   };
-  return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body, names) };
+  const complete =
+    route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body, names) };
+  return OPTIONAL_DOMAIN_NAMES.includes(route.domain ?? "") ? asBeta(complete) : complete;
+}
+
+function routesWithout(table: readonly Route[], domains: readonly string[]): readonly Route[] {
+  return table.filter(({ domain = "" }) => !domains.includes(domain));
+}
+
+function componentNamesWithout(table: readonly Route[], domains: readonly string[]): ShapeNames {
+  const omitted = namesOnlyIn(domains, "keyspace");
+  const entities = catalog.entities.filter((it) => !omitted.includes(it.name));
+  return componentNames(routesWithout(table, domains), entities);
 }
 
 /** N-74: Generates the OpenAPI document from the route table, without the `disabled` domains. */
 export function openApi(table: readonly Route[], disabled: readonly string[] = []): JsonSchema {
-  const routes = table.filter(({ domain = "" }) => !disabled.includes(domain));
-  const omitted = namesOnlyIn(disabled, "keyspace");
-  const entities = catalog.entities.filter((it) => !omitted.includes(it.name));
-  const names = componentNames(routes, entities);
+  const routes = routesWithout(table, disabled);
+  const names = componentNamesWithout(table, disabled);
+  const stableNames = componentNamesWithout(table, OPTIONAL_DOMAIN_NAMES);
 
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, methods]) => {
     const operations = methods.map((it) => [it.method.toLowerCase(), operationOf(it, names)] as const);
     return [path, Object.fromEntries(operations)] as const;
   });
-  const schemas = [...names].map(([shape, name]) => [name, inlineSchemaOf(shape, names)] as const);
+  const schemas = [...names].map(([shape, name]) => {
+    const schema = inlineSchemaOf(shape, names);
+    return [name, stableNames.has(shape) ? schema : asBeta(schema)] as const;
+  });
 
   const document = {
     openapi: "3.1.0",
     info: {
       title: "Touchmark node",
       version: "1",
-      description:
-        "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, durations are strings such as 30d or 1h30m, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
+      description: `Integers are JSON numbers, times are decimal strings of Unix nanoseconds, durations are strings such as 30d or 1h30m, bytes are hex strings, and ids are bech32m strings. Absent values are omitted. ${BETA_NOTE}`,
     },
+    "x-beta-refusal-codes": betaRefusalCodes(disabled),
     paths: Object.fromEntries(paths),
     // The empty alternative makes credentials optional: a node in public mode needs none.
     security: [{}, { bearer: [] }],
@@ -235,5 +250,5 @@ export function openApi(table: readonly Route[], disabled: readonly string[] = [
       },
     },
   };
-  return withoutDomains(document, disabled);
+  return withBetaMarks(withoutDomains(document, disabled));
 }

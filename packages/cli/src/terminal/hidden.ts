@@ -10,6 +10,10 @@ export function inDomain<T extends Command | Option>(domain: string | undefined,
   return item;
 }
 
+export function domainOf(item: Command | Option): string | undefined {
+  return domains.get(item);
+}
+
 /** The disabled domain because of which the item is hidden. Undefined if the item is offered. */
 export function missingDomainOf(item: Command | Option): string | undefined {
   return hidden.get(item);

@@ -4,6 +4,7 @@ import { must } from "@touchmark/core";
 import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import { type AnyTask, recordFieldOf } from "@touchmark/tasks/internal";
 import { Argument, Command, Option } from "commander";
+import { BETA_DOMAINS } from "../domains.ts";
 import { addCommand } from "../session/command.ts";
 import type { SessionOf } from "../session/session.ts";
 import { DEFAULT_DISPUTE_KIND } from "../session/suggestions.ts";
@@ -11,6 +12,7 @@ import { addFields, examplesOf, onTask, runTask } from "../session/task-command.
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
 import { inDomain } from "../terminal/hidden.ts";
+import { BETA_MARK, markBeta } from "../terminal/stability.ts";
 
 const SUMMARIES = { create: "Ask an arbiter to decide a dispute", rule: "Decide a dispute, as its arbiter" };
 
@@ -21,12 +23,18 @@ function kindOf(task: AnyTask, domain: string) {
     name: task.name.split(".").at(-1) ?? "",
     task,
     domain,
+    isBeta: BETA_DOMAINS.includes(domain),
     parser,
     withEntries: addFields(parser, task),
   };
 }
 
 type Kind = ReturnType<typeof kindOf>;
+
+function describeKind({ name, task, isBeta }: Kind): string {
+  const label = isBeta ? `${name} ${BETA_MARK}` : name;
+  return `${label}: ${task.summary}. ${task.details ?? ""}`.trim();
+}
 
 /** The confirmation explains what a decision means for its kind, so a flag without a value gets one sentence. */
 function helpOf({ description, required, argChoices }: Option): string {
@@ -48,6 +56,7 @@ function addSharedFlags(
       .join("\n");
     return all.slice(0, 1).map(({ kind, option: { flags, required } }) => {
       const option = new Option(flags, help);
+      if (all.every((it) => it.kind.isBeta)) markBeta(option);
       command.addOption(
         inDomain(shown.length === 0 ? kind.domain : undefined, required ? option.argParser(collect) : option),
       );
@@ -108,9 +117,7 @@ export async function addDisputeCommands(
     const [example = "", ...examples] = offered.map((it) => examplesOf(it.task)[0]);
     const command = addCommand(program, `dispute ${verb}`, {
       summary,
-      details: offered
-        .map(({ name, task }) => `${name}: ${task.summary}. ${task.details ?? ""}`.trim())
-        .join("\n\n"),
+      details: offered.map(describeKind).join("\n\n"),
       examples: [example, ...examples],
       argument: new Argument("<record>", "The record's id, its design's title, or its unit's serial number"),
     });

@@ -1,6 +1,8 @@
 import type { Command } from "commander";
 import { createProgram } from "../../src/program.ts";
 
+export { BETA_PACKAGE_COMMANDS, isBeta } from "../../src/terminal/stability.ts";
+
 const ignore = () => undefined;
 const noInput = () => Promise.reject(new Error("unexpected prompt"));
 

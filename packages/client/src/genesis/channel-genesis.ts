@@ -10,7 +10,7 @@ import {
   registrationOf,
 } from "@touchmark/state";
 
-/** A valid channel genesis, and the values derived from it. It has not been compared with the main chain. */
+/** A valid channel genesis, and the values derived from it. It has not been compared with the main chain. @beta */
 export interface ChannelGenesis {
   /** The contents of genesis.json. */
   readonly json: Json;
@@ -21,7 +21,7 @@ export interface ChannelGenesis {
   readonly registration: ChannelRegistration;
 }
 
-/** Parses the genesis of a channel, without checking its signatures. Undefined for any other file. */
+/** Parses the genesis of a channel, without checking its signatures. Undefined for any other file. @beta */
 export function channelGenesisOf(json: Json): ChannelGenesis | undefined {
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis) || genesis.body.channel === undefined) return undefined;

@@ -4,7 +4,7 @@ import type { Checkpoint } from "@touchmark/light";
 import { channelAnchors } from "@touchmark/state";
 import type { LightClient } from "./light-client.ts";
 
-/** N-157: a channel's validators, as the main chain has anchored them. Undefined for an unregistered channel. */
+/** N-157: a channel's validators, as the main chain has anchored them. Undefined for an unregistered channel. @beta */
 export async function readAnchoredSet(main: LightClient, id: Id<"chan">): Promise<Checkpoint | undefined> {
   const { value: anchor } = await main.read(channelAnchors, id);
   if (anchor === undefined) return undefined;

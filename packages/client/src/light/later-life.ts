@@ -66,7 +66,7 @@ export async function readLaterLife<Party>(
   return { label: condition?.label, work, warranties, recycledContent: content ?? [] };
 }
 
-/** For example "37.5% recycled PLA". */
+/** For example "37.5% recycled PLA". @beta */
 export function recycledShareText({ class: material, bps }: RecycledShare): string {
   return `${bps / 100}% recycled ${material}`;
 }

@@ -34,7 +34,7 @@ export function passportUrl(base: string, unit: Id<"unit">): string {
   return pageUrl(base, idToText("unit", unit));
 }
 
-/** Like `passportUrl`, for a record that a channel has disclosed. `base` belongs to the main chain. */
+/** Like `passportUrl`, for a record that a channel has disclosed. `base` belongs to the main chain. @beta */
 export function disclosureUrl(base: string, disclosure: Id<"dscl">): string {
   return pageUrl(base, idToText("dscl", disclosure));
 }

@@ -1,6 +1,14 @@
 /** The OpenAPI document. It has no `oneOf` and no unnamed objects, because client generators handle those badly. */
 import { isDeepStrictEqual } from "node:util";
-import { BYTES_TYPE, JSON_TYPE, type JsonSchema, parametersOf, withoutDomains } from "@touchmark/api";
+import {
+  asBeta,
+  BETA_NOTE,
+  BYTES_TYPE,
+  JSON_TYPE,
+  type JsonSchema,
+  parametersOf,
+  withoutDomains,
+} from "@touchmark/api";
 import { assert } from "@touchmark/core";
 import { arrayOf, BYTES, type Operation, objectOf, PATH_PARAMETERS, TEXT } from "./operation.ts";
 
@@ -89,11 +97,11 @@ export function documentOf(description: string, url: string, entries: readonly E
   const schemas = new Map<string, unknown>();
   const paths = [...Map.groupBy(entries, (it) => it.path)].map(([path, all]) => [
     path,
-    Object.fromEntries(all.map((it) => [it.method.toLowerCase(), it.operation])),
+    Object.fromEntries(all.map((it) => [it.method.toLowerCase(), asBeta(it.operation)])),
   ]);
   return {
     openapi: "3.1.0",
-    info: { title: "Touchmark", version: "1", description },
+    info: asBeta({ title: "Touchmark", version: "1", description: `${description} ${BETA_NOTE}` }),
     servers: [{ url }],
     security: [{ bearer: [] }],
     tags: [...new Set(entries.flatMap((it) => it.operation.tags))].map((name) => ({ name })),

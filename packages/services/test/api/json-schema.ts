@@ -28,6 +28,8 @@ const KEYWORDS = new Set([
   "properties",
   "required",
   "type",
+  "x-beta-values",
+  "x-stability",
 ]);
 
 const FORMATS = new Map<unknown, RegExp>([

@@ -47,6 +47,7 @@ import {
 } from "./formats.ts";
 import { type VerifiedDisclosure, verifyEvidence } from "./verification.ts";
 
+/** @beta */
 export interface DisclosureRequest {
   readonly subject: DisclosureSubject;
   /** The default is none. */
@@ -55,6 +56,7 @@ export interface DisclosureRequest {
   readonly title?: string | undefined;
 }
 
+/** @beta */
 export interface PreparedDisclosure {
   readonly evidence: Evidence;
   /** What a reader will see. */
@@ -73,7 +75,7 @@ const DISCLOSABLE: ReadonlySet<number | undefined> = new Set(
   ].map((it) => it.number),
 );
 
-/** Includes a withdrawn recall whose mark has not been removed yet. */
+/** Includes a withdrawn recall whose mark has not been removed yet. @beta */
 export function revealedRecalls({ entries }: StateExcerpt): readonly Recall[] {
   return entries.flatMap(({ key, value }) =>
     numberOfKey(key) === recalls.number && value !== undefined ? [decodeEntry(recalls, value)] : [],
@@ -136,7 +138,7 @@ async function anchoredChannel(main: ExcerptNode, channel: ExcerptNode): Promise
   return link.id;
 }
 
-/** Collects the proofs and verifies them as a reader would. */
+/** Collects the proofs and verifies them as a reader would. @beta */
 export async function prepareDisclosure(
   main: ExcerptNode,
   channel: ExcerptNode,
@@ -163,7 +165,7 @@ export async function prepareDisclosure(
   return { evidence, verified: proven.result, main: proven.excerpt };
 }
 
-/** The self-contained proof file. */
+/** The self-contained proof file. @beta */
 export async function disclosureProofOf(
   { api, light }: ExcerptNode,
   { evidence, verified: { channel, subject }, main }: PreparedDisclosure,

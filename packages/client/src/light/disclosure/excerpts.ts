@@ -68,7 +68,7 @@ export class ExcerptReader implements ProvenReader {
   };
 }
 
-/** An untrusted node, and the light client of its chain. */
+/** An untrusted node, and the light client of its chain. @beta */
 export interface ExcerptNode {
   readonly api: PassportApi & Pick<Api, "proofs">;
   readonly light: LightClient;

@@ -9,7 +9,7 @@ import {
 import type { Authenticity, AuthenticityResult } from "../authenticity.ts";
 import type { OpenRecall } from "../recalls.ts";
 
-/** Never "genuine": that is the main chain's own result, and a disclosure rests on a channel's members. */
+/** Never "genuine": that is the main chain's own result, and a disclosure rests on a channel's members. @beta */
 export type DisclosureResult = "vouched" | "not valid" | Exclude<AuthenticityResult, "genuine">;
 
 export interface Finding {

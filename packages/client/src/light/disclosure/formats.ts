@@ -21,12 +21,14 @@ import { DISCLOSURE_PROOF_FORMAT, isDisclosureProof } from "./recognition.ts";
 
 const EVIDENCE_FORMAT = "touchmark.disclosure-evidence/1";
 
+/** @beta */
 export const EVIDENCE_BYTES_MAX = 8 * 2 ** 20;
 export const DISCLOSED_EVENTS_MAX = 10_000;
 export const DISCLOSED_TITLE_BYTES_MAX = 128;
 
-/** N-481: the records that a disclosure has only if its author chooses them. */
+/** N-481: the records that a disclosure has only if its author chooses them. @beta */
 export const DISCLOSURE_EXTRAS = ["inspections", "materials", "units"] as const;
+/** @beta */
 export type DisclosureExtra = (typeof DISCLOSURE_EXTRAS)[number];
 
 const choices = tuple({
@@ -36,7 +38,7 @@ const choices = tuple({
 });
 const threadEntries = list(threadEntry, 0, DISCLOSED_EVENTS_MAX);
 
-/** The channel's proofs. A published disclosure stores them as a main-chain file. */
+/** The channel's proofs. A published disclosure stores them as a main-chain file. @beta */
 export interface Evidence extends ValueOf<typeof choices> {
   readonly excerpt: StateExcerpt;
   readonly thread: ValueOf<typeof threadEntries>;
@@ -70,6 +72,7 @@ function parseField<T>(json: unknown, name: string, schema: Schema<T>): T {
   throw unproven(`the field ${name} is invalid (${value})${hint}`);
 }
 
+/** @beta */
 export function evidenceToJson({ excerpt, thread, ...chosen }: Evidence): Json {
   return {
     format: EVIDENCE_FORMAT,
@@ -88,6 +91,7 @@ export function parseEvidence(json: unknown): Evidence {
   };
 }
 
+/** @beta */
 export function disclosureProofToJson({ main, evidence, ...header }: DisclosureProof): Json {
   return {
     format: DISCLOSURE_PROOF_FORMAT,
@@ -97,6 +101,7 @@ export function disclosureProofToJson({ main, evidence, ...header }: DisclosureP
   };
 }
 
+/** @beta */
 export function parseDisclosureProof(json: unknown): DisclosureProof {
   if (!isDisclosureProof(json)) throw unproven(`the format is not ${DISCLOSURE_PROOF_FORMAT}`);
   return {

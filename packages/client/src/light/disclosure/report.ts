@@ -16,13 +16,16 @@ import type { DisclosedCertificate, DisclosedContents } from "./contents.ts";
 import { type DisclosureResult, type Finding, resultOf } from "./findings.ts";
 import type { Organisation, VerifiedDisclosure } from "./verification.ts";
 
+/** @beta */
 export type ReportRow = readonly [label: string, value: string | Nanos];
 
+/** @beta */
 export interface ReportSection {
   readonly title: string;
   readonly rows: readonly ReportRow[];
 }
 
+/** @beta */
 export interface DisclosureReport {
   readonly result: DisclosureResult;
   /** Why the result is not "vouched". */
@@ -223,6 +226,7 @@ function subjectName({ record, certificates }: DisclosedContents): string {
   return `Certificate ${certificates?.[0]?.standard ?? ""}`.trim();
 }
 
+/** @beta */
 export function reportOf(disclosure: VerifiedDisclosure): DisclosureReport {
   const { contents, publication, time, height } = disclosure;
   const findings = [...channelFindings(disclosure), ...contents.findings];

@@ -72,6 +72,7 @@ interface AnchoredSet {
   readonly validators: readonly Uint8Array[];
 }
 
+/** @beta */
 export interface VerifiedDisclosure {
   readonly id: Id<"dscl">;
   readonly subject: DisclosureSubject;
@@ -246,6 +247,7 @@ async function readCurrentChannel(clients: readonly LightClient[], id: Id<"chan"
 /**
  * Verifies the parsed JSON of a proof file. `trusted` belongs to the main chain. It works offline, unless the
  * main chain's signers have retired (N-163). Throws UNPROVEN, SIGNERS_RETIRED or CHANNEL_SIGNERS_RETIRED.
+ * @beta
  */
 export async function verifyDisclosureProof(
   trusted: TrustPoint,
@@ -296,6 +298,7 @@ function withFindings(verified: VerifiedDisclosure, first: readonly Finding[]): 
 /**
  * Adds what a proof file cannot know: a later closure or disclosure. A node that proves nothing adds nothing.
  * Throws CHANNEL_SIGNERS_RETIRED if the main chain has since anchored other validators.
+ * @beta
  */
 export async function withCurrentStatus(
   main: PassportSource,
@@ -360,7 +363,7 @@ async function downloadEvidence(main: PassportSource, { file }: Disclosure): Pro
   }
 }
 
-/** Reads a published disclosure from the main chain. Throws NOT_FOUND if it provably does not exist. */
+/** Reads a published disclosure from the main chain. Throws NOT_FOUND if it provably does not exist. @beta */
 export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Promise<VerifiedDisclosure> {
   const { value: disclosure } = await main.read(disclosures, id);
   if (disclosure === undefined) {
