@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
 import { loadRoutes } from "@touchmark/services";
-import { OPTIONAL_DOMAIN_NAMES } from "@touchmark/state";
+import { namesOnlyIn, OPTIONAL_DOMAIN_NAMES } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { BETA_PACKAGE_COMMANDS } from "../../packages/cli/test/support/parser.ts";
 import { fullDocument } from "../../packages/integrations/test/openapi-document.ts";
@@ -80,7 +80,8 @@ test("the OpenAPI documents mark the beta operations, variants, values and codes
   expect(node["x-beta-refusal-codes"]).not.toEqual([]);
   expect(JSON.stringify(node)).toMatch(/"x-beta-values":\[[^\]]*"reward\.decide"/);
 
-  const variant = { ...beta, properties: expect.objectContaining({ kind: { const: "order.buy" } }) };
+  const [operation] = namesOnlyIn(OPTIONAL_DOMAIN_NAMES, "operation");
+  const variant = { ...beta, properties: expect.objectContaining({ kind: { const: operation } }) };
   expect(node).toHaveProperty(
     "components.schemas.Operation.oneOf",
     expect.arrayContaining([expect.objectContaining(variant)]),

@@ -72,7 +72,7 @@ describe("the command line", () => {
   });
 
   test("the help of a command in a beta group says that it is beta", async () => {
-    expect((await runWith("trade", "card", "list", "--help")).out).toContain("This command is beta.");
+    expect((await runWith("trade", "contract", "list", "--help")).out).toContain("This command is beta.");
     expect((await runWith("trade", "offer", "list", "--help")).out).not.toContain("beta");
   });
 
