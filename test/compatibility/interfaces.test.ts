@@ -70,10 +70,12 @@ test("the help and the documentation name the same beta domains and packages as 
 });
 
 test("the OpenAPI documents mark the beta operations, variants, values and codes", async () => {
-  const node = openApi(await loadRoutes());
+  const routes = await loadRoutes();
+  const betaPath = routes.find((it) => it.domain !== undefined)?.path ?? "";
+  const node = openApi(routes);
   const beta = { "x-stability": "beta", description: expect.stringMatching(/^Beta/) };
   expect(node).toMatchObject({
-    paths: { "/v1/channels": { get: beta } },
+    paths: { [betaPath]: { get: beta } },
     components: { schemas: { Channel: beta, Unit: { properties: { contract: beta } } } },
   });
   expect(node).not.toHaveProperty(["paths", "/v1/orders", "get", "x-stability"]);
