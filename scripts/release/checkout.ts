@@ -31,7 +31,8 @@ export async function run(program: string, args: readonly string[], cwd = ROOT):
     return (await promisify(execFile)(program, args, { cwd, env: { ...COMPILER_ENV, ...process.env } }))
       .stdout;
   } catch (cause) {
-    const { stdout = "", stderr = "" } = Object(cause);
-    throw new Error(`${program} ${args.join(" ")}:\n${stdout}${stderr}`, { cause });
+    const hasOutput = cause instanceof Error && "stdout" in cause && "stderr" in cause;
+    const output = hasOutput ? `${cause.stdout}${cause.stderr}` : "";
+    throw new Error(`${program} ${args.join(" ")}:\n${output}`, { cause });
   }
 }

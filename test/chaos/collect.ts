@@ -2,8 +2,9 @@
 import { type BlockSummary, listBlocks, type TransactionResponse } from "@touchmark/api";
 import { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
-import { bytesToHex, equalBytes, Height, MILLISECOND, must } from "@touchmark/core";
+import { assert, bytesToHex, equalBytes, Height, MILLISECOND, must } from "@touchmark/core";
 import { balances, channelPools, decodeStored, type Keyspace, storeKey, supplies } from "@touchmark/state";
+import { textAt } from "../support/unknown-values.ts";
 import { CURRENCY } from "./genesis.ts";
 import type { Block, ChainName, LedgerTransaction, NodeState, TransferEvent } from "./history.ts";
 import type { Host } from "./host.ts";
@@ -25,7 +26,7 @@ async function operatorApi({ url, chain, home }: Host): Promise<Api> {
   return new Api({
     url,
     timeoutMs: TIMEOUT_MS,
-    credentials: { apiKey: `${Object(response).result?.apiKey}` },
+    credentials: { apiKey: `${textAt(response, "result", "apiKey")}` },
   });
 }
 
@@ -72,8 +73,10 @@ function transfersOf(network: Network, chain: ChainName, { events }: Transaction
   const { accounts, idOf } = network.genesis[chain];
   return events.flatMap((event) => {
     const kind = Object.entries(TRANSFER_KINDS).find(([name]) => name === event.kind)?.[1];
-    const { holder, seq, amount } = Object(event);
     if (kind === undefined) return [];
+
+    const { holder, seq, amount } = event;
+    assert(holder instanceof Uint8Array, `${event.kind} has no holder`);
     const account = accounts.find((it) => equalBytes(idOf(it), holder)) ?? bytesToHex(holder);
     return { kind, seq: Number(seq), account, amount: Number(amount) };
   });

@@ -8,7 +8,6 @@ import {
   envelopeSchema,
   type Keyspace,
   type MemoryStore,
-  type Op,
   publicLots,
   registry,
   requestedOperations,
@@ -20,6 +19,7 @@ import { expect, test } from "vitest";
 import { readRecording, replayOf } from "../../packages/state/test/replay/recording.ts";
 import { PORTS } from "../../packages/state/test/support/ledger.ts";
 import { UNUSED_TRUST } from "../support/fuzz/target.ts";
+import { toOp } from "../support/operations.ts";
 import { bareIds, bareQuantities } from "../support/readable.ts";
 
 const FIXTURES = join(import.meta.dirname, "../../packages/state/test/replay/fixtures");
@@ -69,7 +69,7 @@ function* operationsIn(chain: string) {
     const receipts = applied.receipts.filter((it) => it.kind !== "timer");
     for (const [at, { body }] of block.transactions.entries()) {
       const transaction = decodeTransaction(envelope, PORTS.hasher, body);
-      const operation: Op | undefined = isRejection(transaction) ? undefined : Object(transaction.ops)[0];
+      const operation = isRejection(transaction) ? undefined : transaction.ops.map(toOp)[0];
       if (operation !== undefined) yield { client, operation, isValid: receipts[at]?.refusal === undefined };
     }
     ledger.state.write(applied);

@@ -7,6 +7,7 @@ import { expect, test, vi } from "vitest";
 import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";
 import { SAMPLE_TIME, sampleId } from "../../packages/state/test/wire/samples/sample.ts";
 import { offlineClient } from "../../packages/tasks/test/offline-client.ts";
+import { toOp } from "../support/operations.ts";
 
 /** Field names, statuses and cryptography, which only a specification mentions. */
 const SPECIFICATION_WORDS = /`|\b[a-z]+[A-Z]|\b(?!GTIN)[A-Z]{4,}\b|25519|digest|parameter|possession/;
@@ -14,7 +15,7 @@ const SPECIFICATION_WORDS = /`|\b[a-z]+[A-Z]|\b(?!GTIN)[A-Z]{4,}\b|25519|digest|
 const SHORT_TITLE_WORDS = 5;
 
 const tasks = await loadAllTasks();
-const samples: readonly Op[] = SAMPLES.flatMap((it) => Object(it.operations));
+const samples = SAMPLES.flatMap((it) => it.operations).map(toOp);
 
 /** The summary that a dialog shows for the operation, on a ledger without records. */
 async function summaryOf(operation: Op) {

@@ -7,6 +7,7 @@ import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
 import { registry, roleCovers } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
+import { objectAt, valueAt } from "../support/unknown-values.ts";
 
 const tasks = await loadAllTasks();
 
@@ -48,11 +49,10 @@ const UNDATED = {
 
 test("every list filters by since and until, and by status if its items have one", async () => {
   const lists = (await taskAndReadRoutes()).flatMap(({ method, path, query, response }) => {
-    const item = Object(response).properties?.items?.items?.properties;
+    const item = valueAt(response, "properties", "items", "items", "properties");
     if (method !== "GET" || item === undefined || path.endsWith("/show")) return [];
-    return [
-      { name: path.replace("/v1/", ""), query, hasStatus: "status" in (item.record?.properties ?? item) },
-    ];
+    const fields = objectAt(valueAt(item, "record", "properties") ?? item);
+    return [{ name: path.replace("/v1/", ""), query, hasStatus: "status" in fields }];
   });
   const undated = lists.filter(({ query }) => !("since" in query && "until" in query));
   expect

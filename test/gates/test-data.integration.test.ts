@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { FILE_BYTES_MAX, type Source } from "../../scripts/test-data/download.ts";
+import { listeningPort } from "../support/ports.ts";
 import { ROOT, writeFixture } from "./fixtures.ts";
 
 const run = promisify(execFile);
@@ -32,7 +33,7 @@ async function serve(...answers: readonly (string | number)[]) {
   onTestFinished(() => void server.close());
   await once(server, "listening");
   const cwd = writeFixture({ "sources.json": JSON.stringify([SOURCE]) });
-  const flags = `--sources sources.json --to . --server http://127.0.0.1:${Object(server.address()).port}`;
+  const flags = `--sources sources.json --to . --server http://127.0.0.1:${listeningPort(server)}`;
   const command = (...more: string[]) =>
     run(process.execPath, [SCRIPT, ...flags.split(" "), ...more], { cwd });
   return { command, requests, path: join(cwd, "vectors/acme.json") };

@@ -3,7 +3,6 @@
  * It starts from the examples of the route's command, and replaces their records with records on the chain.
  */
 import { randomBytes } from "node:crypto";
-import type { JsonSchema } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { idToText, toJson } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
@@ -20,12 +19,15 @@ import {
 import { readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { stl } from "./guides/sample-files.ts";
+import { valueAt } from "./unknown-values.ts";
 import { wordsOf } from "./words.ts";
 
 export type Route = Awaited<ReturnType<typeof taskAndReadRoutes>>[number];
 /** The fields of a task's body, or the parameters of a read. */
 export type Values = Readonly<Record<string, unknown>>;
-type Records = Pick<Extract<Control, { kind: "record" }>, "entity" | "fits">;
+type RecordControl = Extract<Control, { kind: "record" }>;
+/** Without `fits`, every record fits, and its key need not be an id. */
+type Records = Pick<RecordControl, "entity"> & Partial<Pick<RecordControl, "fits">>;
 type Declaration = Pick<AnyTask, "input"> & { readonly examples: readonly string[] };
 
 const CALLERS_MAX = 5;
@@ -65,7 +67,7 @@ function textsOf({ input }: Declaration, example: string): Map<string, string[]>
       continue;
     }
     const camelCase = flag.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase());
-    const [chosen] = fields.find(([, it]) => Object(it.kind.control).choices?.includes(flag)) ?? [];
+    const [chosen] = fields.find(([, it]) => offersChoice(it.kind.control, flag)) ?? [];
     const [name, field] = fields.find(([it, { options }]) => options.flag === flag || it === camelCase) ?? [
       flag,
     ];
@@ -75,8 +77,12 @@ function textsOf({ input }: Declaration, example: string): Map<string, string[]>
   return texts;
 }
 
+function offersChoice(control: Control, choice: string): boolean {
+  return control.kind === "choice" && control.choices.includes(choice);
+}
+
 /** The JSON form of a value on the command line. */
-function jsonOf(name: string, { kind, options }: AnyField, { type }: JsonSchema, text: string): unknown {
+function jsonOf(name: string, { kind, options }: AnyField, type: unknown, text: string): unknown {
   const tag = randomBytes(3).toString("hex").toUpperCase();
   if (kind.control.kind === "file" && kind.control.presets?.includes(text)) return { preset: text };
   if (kind.control.kind === "file") return { name: text, text: text.endsWith(".stl") ? stl(tag) : tag };
@@ -93,7 +99,7 @@ function jsonOf(name: string, { kind, options }: AnyField, { type }: JsonSchema,
 function recordsOf({ kind: { control, argument } }: AnyField): Records | undefined {
   // A read's subject has no record control, but its argument names the kind of record.
   const subject = catalog.entities.find((it) => it.noun === argument);
-  const records = control.kind === "record" ? control : subject && { entity: subject, fits: () => true };
+  const records = control.kind === "record" ? control : subject && { entity: subject };
   return records?.entity.idKind === "acct" ? undefined : records;
 }
 
@@ -107,8 +113,10 @@ async function idsFor(client: TaskClient, { entity, fits }: Records): Promise<st
     for (const { id, record } of (await client.api.list(listed, query).catch(ignoreDenial))?.items ?? []) {
       // Some fields take only the public part of a record, which is another entity.
       const value = listed.name === entity.name ? record : await client.get(entity, id).catch(ignoreDenial);
-      if (value !== undefined && (await fits(value, viewer, Object(id))))
-        ids.add(`${toJson(listed.key, id)}`);
+      if (value === undefined) continue;
+
+      const isFit = fits === undefined || (id instanceof Uint8Array && (await fits(value, viewer, id)));
+      if (isFit) ids.add(`${toJson(listed.key, id)}`);
       if (ids.size === RECORDS_FOR_EACH_CALLER) return [...ids];
     }
   }
@@ -124,13 +132,13 @@ async function* requestsFrom(
 ) {
   const choices = new Map<string, readonly unknown[]>();
   for (const [name, field] of Object.entries(input)) {
-    const schema: JsonSchema | undefined =
-      route.query[name]?.schema ?? Object(route.body?.schema["properties"])[name];
+    const schema = route.query[name]?.schema ?? valueAt(route.body?.schema, "properties", name);
     const given = texts.get(name);
     if (schema === undefined || given === undefined) continue;
     const records = recordsOf(field);
-    const isList = schema["type"] === "array";
-    const values = given.map((it) => jsonOf(name, field, isList ? Object(schema["items"]) : schema, it));
+    const isList = valueAt(schema, "type") === "array";
+    const type = isList ? valueAt(schema, "items", "type") : valueAt(schema, "type");
+    const values = given.map((it) => jsonOf(name, field, type, it));
     const lists = records ? (await idsFor(client, records)).map((it) => [it]) : [values];
     choices.set(name, isList ? lists : lists.map(([it]) => it));
   }
@@ -145,14 +153,15 @@ async function* recordRequests(client: TaskClient, { path, query }: Route): Asyn
   if (name === undefined) return yield {};
   const kind = path.split("/")[3]?.replace("parts", "versions");
   const entity = catalog.entities.find((it) => it.path === kind) ?? lots;
-  for (const id of await idsFor(client, { entity, fits: () => true })) yield { [name]: id };
+  for (const id of await idsFor(client, { entity })) yield { [name]: id };
 }
 
 /** The request that has these values. A task gets a dry run. */
 export function requestOf({ path, body }: Route, values: Values): { path: string; json?: Values } {
   if (body !== undefined) return { path: `${path}?dryRun=true`, json: values };
   if (path.endsWith("}")) return { path: path.replace("{reference}", `${values["reference"]}`) };
-  return { path: `${path}?${new URLSearchParams(Object(values))}` };
+  const query = Object.entries(values).map(([name, value]): [string, string] => [name, `${value}`]);
+  return { path: `${path}?${new URLSearchParams(query)}` };
 }
 
 /** The likeliest requests come first. The participant of an example is tried first, if it is in `callers`. */

@@ -22,6 +22,7 @@ import {
 import type { World, WorldDevnet } from "./access-world.ts";
 import { exampleRequests, type Route } from "./example-requests.ts";
 import { type FloodRequest, type ListedBatch, nameOf } from "./flood-requests.ts";
+import { listAt, objectAt, valueAt } from "./unknown-values.ts";
 import { zip } from "./zip.ts";
 
 export const COMPANY = "mia";
@@ -178,20 +179,22 @@ async function sampleOf(
   schema: JsonSchema,
   items = LIST_ITEMS,
 ): Promise<unknown> {
-  const { type, properties, required = [], enum: choices } = Object(schema);
-  if (choices !== undefined) return choices[0];
+  const { type } = schema;
+  if (schema["enum"] !== undefined) return listAt(schema, "enum")[0];
   if (type === "boolean") return true;
   if (type === "integer") return 1;
-  if (type === "array") return new Array(items).fill(await sampleOf(scene, name, Object(schema["items"]), 1));
+  if (type === "array")
+    return new Array(items).fill(await sampleOf(scene, name, objectAt(schema, "items"), 1));
   if (type !== "object") {
     const text = TEXTS.find(([pattern]) => pattern.test(name))?.[1](scene);
     // Most other fields name a participant or take any text.
     return text ?? (await recordIn(scene, name.replace(/s?$/, "s"))) ?? scene.world.account("sue");
   }
-  if ("upload" in Object(properties)) return { upload: scene.stored.model };
-  const fields = (required as string[]).map(async (it) => [
-    it,
-    await sampleOf(scene, it, properties[it], items),
+  if (valueAt(schema, "properties", "upload") !== undefined) return { upload: scene.stored.model };
+  const required = listAt(schema["required"] ?? []).map(String);
+  const fields = required.map(async (field) => [
+    field,
+    await sampleOf(scene, field, objectAt(schema, "properties", field), items),
   ]);
   return Object.fromEntries(await Promise.all(fields));
 }
@@ -199,7 +202,7 @@ async function sampleOf(
 /** A full list or a large model is expensive even if the task is refused. Other tasks need a valid request. */
 async function taskBody(scene: Scene, route: Route, path: string): Promise<Buffer> {
   const sample = await sampleOf(scene, "", must(route.body, "a task's body").schema);
-  if (Object.values(Object(sample)).some((it) => typeof it === "object")) return json(sample);
+  if (Object.values(objectAt(sample)).some((it) => typeof it === "object")) return json(sample);
   for await (const { values } of exampleRequests(scene.devnet.actors, route, [COMPANY]))
     if (await scene.stored.accepts(path, json(values))) return json(values);
   return json(sample);

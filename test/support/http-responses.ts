@@ -51,15 +51,17 @@ async function errorsOf({
   if (!path.startsWith("/v1/") && type !== PROBLEM_TYPE) return [];
   // Every test loads this file, and those of the chain layer must not load a higher layer.
   const { schemaErrors } = await import("../../packages/services/test/api/json-schema.ts");
+  const { valueAt } = await import("./unknown-values.ts");
   const document = await documentOf(server);
-  const responses = Object(document["paths"])[path]?.[method.toLowerCase()]?.responses;
+  const responses = valueAt(document, "paths", path, method.toLowerCase(), "responses");
   if (responses === undefined)
     return type === PROBLEM_TYPE
       ? schemaErrors(document, { $ref: "#/components/schemas/Problem" }, JSON.parse(body))
       : [];
-  const content = (responses[status] ?? responses[`${Math.floor(status / 100)}XX`])?.content[type];
+  const response = valueAt(responses, `${status}`) ?? valueAt(responses, `${Math.floor(status / 100)}XX`);
+  const content = valueAt(response, "content", type);
   if (content === undefined) return [`is not declared with ${type}: ${body.slice(0, 200)}`];
-  return type.endsWith("json") ? schemaErrors(document, content.schema, JSON.parse(body)) : [];
+  return type.endsWith("json") ? schemaErrors(document, valueAt(content, "schema"), JSON.parse(body)) : [];
 }
 
 /** Checks the responses since the last call. */
@@ -91,8 +93,13 @@ function serverOf(app: HttpServer["app"]): SentResponse["server"] | undefined {
   return app.hasRoute({ method: "POST", url: "/v1/uploads" }) ? "integration" : undefined;
 }
 
+function hasApp(message: unknown): message is { readonly fastify: HttpServer["app"] } {
+  return typeof message === "object" && message !== null && "fastify" in message;
+}
+
 subscribe("fastify.initialization", (message) => {
-  const app: HttpServer["app"] = Object(message).fastify;
+  if (!hasApp(message)) throw new Error("the message of fastify.initialization has no server");
+  const app = message.fastify;
   let server: SentResponse["server"] | undefined;
   app.addHook("onReady", (done) => {
     server = serverOf(app);

@@ -49,6 +49,7 @@ import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { ledgerSecretToText, type Op, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 import { claimPorts } from "./ports.ts";
+import { textAt } from "./unknown-values.ts";
 
 /** L-55: load tests and benchmarks send far more than the default budget allows. */
 export const RAISED_BUDGET = { dailyBudgetMiB: `${STORAGE_LIMIT_MIB_MAX}` };
@@ -480,7 +481,7 @@ export class TestNetwork {
   private async apiKeyOf(i: number): Promise<string | undefined> {
     const node = must(this.nodes[i], "node");
     const request = { kind: "apiKeyIssue", name: `test-${randomInt(2 ** 32)}` };
-    node.apiKey ??= Object(await sendAdminRequest(node.home, request)).result?.apiKey;
+    node.apiKey ??= textAt(await sendAdminRequest(node.home, request), "result", "apiKey");
     return node.apiKey;
   }
 

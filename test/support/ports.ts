@@ -14,6 +14,14 @@ function listenOn(port: number): Promise<Server | undefined> {
   });
 }
 
+/** The port of a server that is listening. */
+export function listeningPort(server: Server): number {
+  const address = server.address();
+  if (address === null || typeof address === "string")
+    throw new Error("the server does not listen on a port");
+  return address.port;
+}
+
 async function isFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
   if (server === undefined) return false;

@@ -10,6 +10,7 @@ import {
   summaryLines,
   type TaskClient,
 } from "@touchmark/tasks/internal";
+import { valueAt } from "./unknown-values.ts";
 
 interface Leaf {
   readonly name: string;
@@ -23,9 +24,11 @@ function leavesOf(name: string, shape: Shape, value: unknown): readonly Leaf[] {
   if (shape.kind === "list" && Array.isArray(value))
     return value.flatMap((it) => leavesOf(name, shape.of, it));
   const fields =
-    shape.kind === "variant" ? shape.kinds[Object(value).kind] : shape.kind === "tuple" && shape.fields;
+    shape.kind === "variant"
+      ? shape.kinds[`${valueAt(value, "kind")}`]
+      : shape.kind === "tuple" && shape.fields;
   if (!fields) return [{ name, shape, value }];
-  return Object.entries(fields).flatMap(([field, it]) => leavesOf(field, it, Object(value)[field]));
+  return Object.entries(fields).flatMap(([field, it]) => leavesOf(field, it, valueAt(value, field)));
 }
 
 function leavesIn(ops: readonly Op[]): readonly Leaf[] {

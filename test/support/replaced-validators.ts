@@ -11,13 +11,14 @@ import { assert, fromJson, isRejection, type Json, must } from "@touchmark/core"
 import { nativeHasher } from "@touchmark/core/native";
 import { changeOf, type TestValidator, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 import { NATIVE_CRYPTO } from "./memory-chain.ts";
+import { listAt, objectAt } from "./unknown-values.ts";
 
 /** After the height of every proof. */
 const CHANGE_HEIGHT = 1_000_000;
 
 function blocksOf(passportProof: Json) {
-  const { header, entries } = Object(passportProof);
-  return [header.first, ...entries, header.last].map((json) => {
+  const { first, last } = objectAt(passportProof, "header");
+  return [first, ...listAt(passportProof, "entries"), last].map((json) => {
     const proof = fromJson(proofResponse, json);
     assert(!isRejection(proof), "the passport proof is malformed");
     return { height: proof.height, stateRoot: proof.stateRoot, isFinal: true };

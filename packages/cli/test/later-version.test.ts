@@ -7,6 +7,7 @@ import { verifyAuthenticity } from "@touchmark/client/light";
 import { ID_BYTES, toId } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { listeningPort } from "../../../test/support/ports.ts";
 import { requireGenuine } from "../src/domains/units/authenticity-output.ts";
 import { ACCOUNT, stubApi } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
@@ -24,7 +25,7 @@ async function start(...versions: readonly number[]) {
     server.prependListener("request", (_, response) => response.setHeader(LEDGER_VERSION_HEADER, version));
     onTestFinished(() => server.close().closeAllConnections());
     await once(server.listen(0, "127.0.0.1"), "listening");
-    urls.push(`http://127.0.0.1:${Object(server.address()).port}`);
+    urls.push(`http://127.0.0.1:${listeningPort(server)}`);
   }
 
   const run = (line: string, env = {}) =>

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
+import { listeningPort } from "../../../test/support/ports.ts";
 import { bottleneckOf } from "../src/load/bottleneck.ts";
 import { Measurements } from "../src/load/measurements.ts";
 import { metricsSources, parseMetrics, readMetrics } from "../src/load/node-metrics.ts";
@@ -82,7 +83,7 @@ test("credentials go only to named metrics URLs, and a failed reading gives its 
   }).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  const { port } = Object(server.address());
+  const port = listeningPort(server);
   const read = (named?: readonly string[]) =>
     Promise.all(metricsSources(named, [`https://127.0.0.1:${port - 1}`], "secret").map(readMetrics));
   expect(await read()).toEqual([expect.stringContaining("HTTP 401")]);

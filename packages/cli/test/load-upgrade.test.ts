@@ -6,6 +6,7 @@ import { readTransaction, systemTimer } from "@touchmark/client";
 import { bytesToHex, ID_BYTES, isRejection, MILLISECOND, secretKeyFromSeed, toId } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { listeningPort } from "../../../test/support/ports.ts";
 import { runLoad, type Sample } from "../src/load/load-run.ts";
 import { randomDigest } from "../src/load/manufacturing-setup.ts";
 import { Payments } from "../src/load/payments.ts";
@@ -45,7 +46,7 @@ async function startNode(announcesUpgrade: boolean, reactions: Reaction[]) {
   onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, "127.0.0.1"), "listening");
 
-  return { url: `http://127.0.0.1:${Object(server.address()).port}`, executed };
+  return { url: `http://127.0.0.1:${listeningPort(server)}`, executed };
 }
 
 /** Time passes only while the client waits for its next attempt. */

@@ -4,6 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { writeDurably } from "@touchmark/client/native";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { listeningPort } from "../../../test/support/ports.ts";
 import { TOP_LEVEL_NAMES } from "../src/top-level.ts";
 import { type RunResult, TestUser } from "./support/test-io.ts";
 
@@ -88,7 +89,7 @@ describe("the command line", () => {
       "chain",
       "status",
       "--node",
-      `${scheme}://127.0.0.1:${Object(server.address()).port}`,
+      `${scheme}://127.0.0.1:${listeningPort(server)}`,
     );
     server.close();
     expect(err).toContain(advice);

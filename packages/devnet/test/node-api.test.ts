@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { listeningPort } from "../../../test/support/ports.ts";
 import { nodeApi } from "../src/node-api.ts";
 
 const STALL_MS = 120_000;
@@ -18,7 +19,7 @@ test("a request to a devnet's node that stalls for two minutes gets the node's r
     server.close();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const portBase = Object(server.address()).port - API_PORT_OFFSET;
+  const portBase = listeningPort(server) - API_PORT_OFFSET;
   await expect(nodeApi({ portBase }, 0).status()).rejects.toMatchObject({
     code: "RESPONSE_MALFORMED",
   });

@@ -1,18 +1,15 @@
 /** A concept has one name and one type in all inputs, results, reads and records. */
 import { expect, test } from "vitest";
+import { objectAt, textAt, valueAt } from "../../../test/support/unknown-values.ts";
 import { taskAndReadRoutes } from "../src/tasks/integration.ts";
 
-interface Schema {
-  readonly type?: string;
-  readonly format?: string;
-  readonly description?: string;
-  readonly properties?: Readonly<Record<string, Schema>>;
-  readonly items?: Schema;
-}
-
-interface Use extends Schema {
+interface Use {
   readonly name: string;
   readonly path: string;
+  readonly type: string | undefined;
+  readonly format: string | undefined;
+  readonly description: string | undefined;
+  readonly properties?: unknown;
 }
 
 /** Words with two meanings, and what the one that is not a string means. */
@@ -33,12 +30,23 @@ const HOMONYMS = {
 const SYNONYMS =
   /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|lotNumber|firm|includeProducts|sentAt|shippedAt|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant|designer)Id$/;
 
-function usesIn({ items, properties = {} }: Schema, parent: string): readonly Use[] {
+function usesIn(schema: unknown, parent: string): readonly Use[] {
+  const items = valueAt(schema, "items");
   if (items !== undefined) return usesIn(items, parent);
-  return Object.entries(properties).flatMap(([name, it]) => [
-    { ...it, name, path: `${parent}.${name}` },
-    ...usesIn(it, `${parent}.${name}`),
-  ]);
+
+  return Object.entries(valueAt(schema, "properties") ?? {}).flatMap(
+    ([name, property]: [string, unknown]) => {
+      const use = {
+        ...objectAt(property),
+        name,
+        path: `${parent}.${name}`,
+        type: textAt(property, "type"),
+        format: textAt(property, "format"),
+        description: textAt(property, "description"),
+      };
+      return [use, ...usesIn(property, use.path)];
+    },
+  );
 }
 
 const routes = await taskAndReadRoutes();
@@ -48,7 +56,7 @@ const uses = routes.flatMap(({ id, query, body, response }) => {
     { ...schema, description },
   ]);
   return [{ properties: Object.fromEntries(parameters) }, body?.schema, response].flatMap((it) =>
-    usesIn(Object(it), id),
+    usesIn(it, id),
   );
 });
 // An object can expand an id, as `file` does in an upload, so only scalars are compared.

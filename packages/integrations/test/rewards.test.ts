@@ -1,6 +1,7 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
 import { rewardClaims } from "@touchmark/state/rewards";
 import { expect, test } from "vitest";
+import { offlineClient } from "../../tasks/test/offline-client.ts";
 import { outputOf } from "../src/tasks/output.ts";
 
 test("a reward claim has a decimal amount in its programme's currency, and none if that is unknown", async () => {
@@ -9,7 +10,7 @@ test("a reward claim has a decimal amount in its programme's currency, and none 
     [reward, Promise.resolve({ currency: "KWD" })],
     ["KWD", Promise.resolve({ decimals: 3 })],
   ]);
-  const context = { client: Object(), reads };
+  const context = { client: offlineClient(), reads };
   const claim = () => outputOf(rewardClaims.value.shape, "").write({ reward, amount: 250 }, context);
   expect(await claim()).toEqual({ reward, amount: "0.250" });
   reads.set(reward, Promise.resolve(undefined));

@@ -4,6 +4,7 @@ import { bids } from "@touchmark/state";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
 import { expect, test } from "vitest";
+import { offlineClient } from "../../tasks/test/offline-client.ts";
 import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";
@@ -54,7 +55,7 @@ test("a bid has decimal amounts in the currency of its RFQ", async () => {
     [rfq, Promise.resolve({ agreement: { currency: "EUR" } })],
     ["EUR", Promise.resolve({ decimals: 2 })],
   ]);
-  const context = { client: Object(), reads };
+  const context = { client: offlineClient(), reads };
   const bid = await outputOf(bids.value.shape, "").write({ rfq, fee: 5, quote: { unitPrice: 250 } }, context);
   expect(bid).toEqual({ rfq, fee: "0.05", quote: { unitPrice: "2.50" } });
 });

@@ -19,7 +19,7 @@ test.each([
   const allRows = Array.from({ length: all }, (_, at) => at);
   const columns = [{ header: "Number", cell: String }];
   const props = { label: "Lots", columns, rows: allRows.slice(0, shown), allRows, keyOf: String };
-  render(h(Table<number>, props), Object(document.body));
+  render(h(Table<number>, props), document.body);
   expect(document.body.textContent.includes("Download CSV")).toBe(hasDownload);
 });
 
@@ -32,7 +32,7 @@ test("a table leaves out the columns that are empty in every row, and keeps one 
     { header: "Batch", cell: (row: number) => (row === 2 ? "B-2" : "") },
     actionsColumn<number>(() => false),
   ];
-  render(h(Table<number>, { label: "Lots", columns, rows: [1, 2], keyOf: String }), Object(document.body));
+  render(h(Table<number>, { label: "Lots", columns, rows: [1, 2], keyOf: String }), document.body);
   const textsOf = (tag: string) => [...document.querySelectorAll(tag)].map((it) => it.textContent);
   expect(textsOf("th")).toEqual(["Returned", "Batch"]);
   expect(textsOf("td")).toEqual(["0", "", "0", "B-2"]);

@@ -22,6 +22,7 @@ import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
 import { scratchDirectory, stoppedDevnet } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
+import { listAt, objectAt } from "../../support/unknown-values.ts";
 
 /** The documented exit codes. */
 const EXIT = { ok: 0, unproven: 9, notGenuine: 11 };
@@ -238,7 +239,7 @@ test("repeating a proof with an idempotency key does not show that the chip is p
     purpose: { kind: "check" },
   } as const;
   const proof = await proveSeal(light.trusted.chainId, await ChipFile.open(hinge(2).chip), challenge);
-  const { kind: _, ...fields } = Object(toJson(registry.operationSchema, proof));
+  const { kind: _, ...fields } = objectAt(toJson(registry.operationSchema, proof));
   const pairs = Object.entries(fields).map(
     ([name, it]) => `--${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
   );
@@ -308,7 +309,7 @@ test("a passport proof verifies offline, unless something in it is changed, miss
   const { api, light } = connect(url);
   const subject = { unit: parseId("unit", hinge(0).unit) };
   const native = { hasher: nativeHasher, verifier: nativeVerifier };
-  const save = async () => Object(await exportPassport(api, light.trusted, subject, native));
+  const save = async () => objectAt(await exportPassport(api, light.trusted, subject, native));
   const old = await save();
   expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
   const file = await save();
@@ -316,18 +317,21 @@ test("a passport proof verifies offline, unless something in it is changed, miss
   const online = await readPassport(new NodePassportSource(api, light), subject);
   expect(await read(file)).toMatchObject({ authenticity: { result: "genuine" }, product: online.product });
 
-  const { header, entries, thread } = file;
-  const [entry] = entries;
+  const header = objectAt(file, "header");
+  const entries = listAt(file, "entries");
+  const thread = listAt(file, "thread");
+  const entry = objectAt(entries[0]);
+  const oldFinality = objectAt(old, "header", "last", "finality");
   const forgeries = {
-    "an altered entry": { entries: entries.with(0, { ...entry, value: `${entry.value}00` }) },
+    "an altered entry": { entries: entries.with(0, { ...entry, value: `${entry["value"]}00` }) },
     "a missing entry": { entries: entries.slice(0, -1) },
     "a missing event": { thread: thread.slice(0, -1) },
     "an extra event": { thread: [...thread, thread.at(-1)] },
-    "old entries under a new date": { entries: old.entries, thread: old.thread },
-    "entries from after the last head": { header: old.header },
+    "old entries under a new date": { entries: listAt(old, "entries"), thread: listAt(old, "thread") },
+    "entries from after the last head": { header: objectAt(old, "header") },
     "an entry in place of the head": { header: { ...header, first: entry } },
     "another block's certificate": {
-      header: { ...header, last: { ...header.last, finality: old.header.last.finality } },
+      header: { ...header, last: { ...objectAt(header, "last"), finality: oldFinality } },
     },
   };
   for (const [name, change] of Object.entries(forgeries)) {

@@ -21,6 +21,7 @@ import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-pr
 import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
+import { objectAt, textAt } from "../../support/unknown-values.ts";
 import { eventually } from "./support/command.ts";
 import { balanceOfBen, expectEachWriteOnce, startReplicas } from "./support/replicas.ts";
 
@@ -93,14 +94,14 @@ async function setUp(limit: number, databaseUrl?: string) {
         async perform(client, { body }) {
           const payee = { to: devnet.actors.account("ben"), currency: "EUR" };
           await (await prepare(client)).run("pay", body, async (run) => {
-            for (const [step, cents] of Object.entries(Object(body)))
+            for (const [step, cents] of Object.entries(objectAt(body)))
               await run.submit(step, () =>
                 op("pay.transfer", { ...payee, amount: Amount.of(Number(cents)) }),
               );
           });
           return { status: "succeeded", response: "paid" };
         },
-        describe: (error) => Object(error).fix?.record ?? Object(error).code ?? `${error}`,
+        describe: (error) => textAt(error, "fix", "record") ?? textAt(error, "code") ?? `${error}`,
       },
     );
     onTestFinished(() => background.stop());

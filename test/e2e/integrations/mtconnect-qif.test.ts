@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { COVER_RESULTS, hasMachineData, machineData } from "../../support/machine-data.ts";
 import { SimulatedAgent } from "../../support/mtconnect-agent.ts";
+import { objectAt } from "../../support/unknown-values.ts";
 import type { RunningCommand } from "./support/command.ts";
 import { eventually } from "./support/command.ts";
 import { Factory } from "./support/gateway.ts";
@@ -53,7 +54,7 @@ async function eventsDuring(job: string) {
   const { apis, trusted } = mia.options;
   const events: Readonly<Record<string, unknown>>[] = [];
   for await (const item of readVerifiedEvents({ apis, trusted, from: "0.0", onWithheld: () => undefined })) {
-    const event: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, item.event));
+    const event = objectAt(toJson(registry.eventSchema, item.event));
     if (event["job"] === job || events.length > 0) events.push(event);
     if (event["job"] === job && event["kind"] === "job.completed") break;
   }

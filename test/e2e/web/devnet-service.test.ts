@@ -4,10 +4,12 @@ import { bytesToHex } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { expect, test } from "vitest";
+import { textAt } from "../../support/unknown-values.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
 
 const { url } = await webDevnet();
-const { devnetService } = Object(await (await fetch(`${url}/web.json`)).json());
+const config = await (await fetch(`${url}/web.json`)).json();
+const devnetService = textAt(config, "devnetService");
 
 test.each([
   [200, { origin: "http://localhost:5173" }],

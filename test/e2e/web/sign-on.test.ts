@@ -4,7 +4,7 @@ import { bytesToHex } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import type { Page } from "playwright-core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { claimPorts } from "../../support/ports.ts";
+import { claimPorts, listeningPort } from "../../support/ports.ts";
 import { companyWithDirectory } from "../integrations/support/sign-on.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { goTo, openBrowser } from "./support/browser.ts";
@@ -68,7 +68,7 @@ test("a hostile node supplies neither code nor validators on the company's origi
   }).listen((await claimPorts()) + 1, "127.0.0.1");
   onTestFinished(() => hostile.close().closeAllConnections());
   await once(hostile, "listening");
-  const node = `http://127.0.0.1:${Object(hostile.address()).port}`;
+  const node = `http://127.0.0.1:${listeningPort(hostile)}`;
   const origin = await serve({ config: `public-node-url: ${node}` });
   const page = await openBrowser(origin, "/explorer");
   await page.getByText("The server is not answering").waitFor();

@@ -2,6 +2,7 @@
 
 import type { Op } from "@touchmark/state";
 import { REVIEWED_DOMAINS } from "../../../packages/state/test/reviewed/domains.ts";
+import { valueAt } from "../unknown-values.ts";
 import type { Attempt } from "./signed-once.ts";
 
 const ACCEPTANCES: readonly string[] = [
@@ -31,7 +32,7 @@ export function requireBoundTerms(line: string, attempts: readonly Attempt[]): v
     .flatMap((it) => it.executed)
     // An approval repeats stored operations, which nobody can replace.
     .flatMap(({ ops }) => (ops[0]?.kind === "approval.approve" ? [] : ops))
-    .find((it) => ACCEPTANCES.includes(it.kind) || Object(it)[PRICE_FIELDS[it.kind] ?? ""] !== undefined);
+    .find((it) => ACCEPTANCES.includes(it.kind) || valueAt(it, PRICE_FIELDS[it.kind] ?? "") !== undefined);
   if (acceptance !== undefined && !attempts.some((it) => it.err.includes('"terms":"')))
     throw new Error(`touchmark ${line}\nsigned ${acceptance.kind}, but its summary has no termsDigest`);
 }

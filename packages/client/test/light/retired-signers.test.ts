@@ -3,6 +3,7 @@ import { Epoch, Height, must } from "@touchmark/core";
 import { FILE_ROOTS_MAX, verifySavedFile } from "@touchmark/light";
 import { currencies, storeKey } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
+import { objectAt } from "../../../../test/support/unknown-values.ts";
 import { CHAIN, keysOf } from "../../../light/test/signed-chain.ts";
 import { CURRENT, HONEST, KEY, RETIRED, type State, User } from "../../../light/test/trusting-user.ts";
 import { ApiError, ClientError } from "../../src/errors.ts";
@@ -51,8 +52,8 @@ async function userWith(behaviours: readonly Behaviour[], quorum = 2) {
   return { user, trusted, options: { ...user.crypto, witnessAt } };
 }
 
-function fileOf(state: State) {
-  return fetchProof(new User().node(state), CHAIN.chainId, ABSENT_KEY);
+async function fileOf(state: State) {
+  return objectAt(await fetchProof(new User().node(state), CHAIN.chainId, ABSENT_KEY));
 }
 
 function resultOf(verification: Promise<unknown>): Promise<string> {
@@ -97,7 +98,7 @@ test("N-163 attack: a lying witness counts once, however its address is spelled"
 test.each(["head", "entry"])("N-163 attack: a forged %s fails beside a genuine proof", async (part) => {
   const { trusted, options } = await userWith(["lying", "honest", "honest"]);
   const forged = await fileOf({ ...FORGED, height: part === "head" ? 4 : 6 });
-  const file = { ...Object(await fileOf(GENUINE)), [part]: Object(forged)[part] };
+  const file = { ...(await fileOf(GENUINE)), [part]: objectAt(forged, part) };
   expect(await resultOf(openProofFile(trusted, file, options))).toBe("SIGNERS_RETIRED");
 });
 
@@ -112,7 +113,7 @@ test("N-163 attack: contradicting certificates of retired keys do not stop the c
   const { user, trusted, options } = await userWith(["honest", "honest"]);
   const before = trusted.store?.load();
   const otherEpoch = await fileOf({ ...GENUINE, epoch: 1 });
-  const file = { ...Object(await fileOf(GENUINE)), entry: Object(otherEpoch).entry };
+  const file = { ...(await fileOf(GENUINE)), entry: objectAt(otherEpoch, "entry") };
 
   expect(await resultOf(openProofFile(trusted, file, options))).toBe("UNPROVEN");
   expect(trusted.store?.load()).toEqual(before);

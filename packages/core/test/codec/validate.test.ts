@@ -181,5 +181,5 @@ test(`W-7 validate copies or rejects random valid and corrupted values without t
 });
 
 test("W-7 a boxed string is rejected", () => {
-  expect(codeOf(text(0, 9), Object("boxed"))).toBe("CODEC_TYPE");
+  expect(codeOf(text(0, 9), new String("boxed"))).toBe("CODEC_TYPE");
 });

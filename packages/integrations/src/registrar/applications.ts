@@ -42,12 +42,16 @@ function profileOf({ details, email }: Pick<Person, "details" | "email">) {
     : { legalDigest: legalDigestOf(country, details.legalId), name, country, recovery: details.recovery };
 }
 
+interface Dependencies extends Omit<Registrar, "server"> {
+  readonly server: Pick<Registrar["server"], "client" | "log" | "organisation">;
+}
+
 export class Applications {
-  private readonly registrar: Registrar;
+  private readonly registrar: Dependencies;
   /** By key, so that a repeated request and the background task share one transaction. */
   private readonly admitting = new Map<string, Promise<unknown>>();
 
-  constructor(registrar: Registrar) {
+  constructor(registrar: Dependencies) {
     this.registrar = registrar;
   }
 

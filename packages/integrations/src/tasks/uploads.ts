@@ -77,7 +77,10 @@ export class Uploads {
 
 export const UPLOAD = objectOf("Upload", { id: TEXT, name: TEXT, size: { type: "integer" }, url: TEXT });
 
-export function uploadOperations(uploads: Uploads, scopes: Operation["scopes"]): readonly Operation[] {
+export function uploadOperations(
+  uploads: Pick<Uploads, "add" | "get">,
+  scopes: Operation["scopes"],
+): readonly Operation[] {
   const create = operation({
     method: "POST",
     path: "/v1/uploads",

@@ -180,7 +180,7 @@ export function taskOperation(
   });
 }
 
-export function requestOperation(requests: Requests, scopes: Operation["scopes"]): Operation {
+export function requestOperation(requests: Pick<Requests, "find">, scopes: Operation["scopes"]): Operation {
   return operation({
     method: "GET",
     path: "/v1/requests/{reference}",

@@ -9,6 +9,7 @@ import {
 } from "@touchmark/api";
 import { addNanos, DAY, Duration, ID_BYTES, idToText, Nanos, toId, toJson } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
+import { objectAt } from "../../../../test/support/unknown-values.ts";
 import { startConsumers, type TestNode } from "./consumers.ts";
 import { OPTIONAL_ACTIONS } from "./domains.ts";
 
@@ -164,7 +165,7 @@ class ListedInbox implements TestNode {
     const isComplete = this.isComplete && next.length === 0;
 
     // A client ignores the fields that the registrar's endpoint lacks.
-    return Promise.resolve(Object(toJson(inboxResponse, { items, next, isComplete })));
+    return Promise.resolve(objectAt(toJson(inboxResponse, { items, next, isComplete })));
   }
 }
 

@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { assert } from "@touchmark/core";
 import { parseEmail } from "@touchmark/tasks/internal/identity";
 import { expect, onTestFinished, test } from "vitest";
+import { listeningPort } from "../../../../test/support/ports.ts";
 import { ATTEMPTS_MAX, CODES_PER_MAILBOX_PER_DAY, EmailCodes } from "../../src/registrar/email-codes.ts";
 import { smtpMailer } from "../../src/registrar/mailer.ts";
 import { openPeople, outcomeOf } from "./fixture.ts";
@@ -71,7 +73,7 @@ test("the error for a refused recipient does not repeat the address", async () =
   });
   await once(smtp.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void smtp.close());
-  const { port } = Object(smtp.address());
+  const port = listeningPort(smtp);
   const mailer = await smtpMailer({
     host: "127.0.0.1",
     port,
@@ -80,5 +82,6 @@ test("the error for a refused recipient does not repeat the address", async () =
   });
   const error = await mailer.send({ to: EMAIL, subject: "", text: "" }).catch((it: unknown) => it);
   expect(error).toMatchObject({ code: "MAIL_FAILED", message: expect.stringContaining("550") });
-  expect(Object(error).stack).not.toContain("dana");
+  assert(error instanceof Error, "the mailer must throw an Error");
+  expect(error.stack).not.toContain("dana");
 });

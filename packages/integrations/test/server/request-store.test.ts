@@ -5,6 +5,7 @@ import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
+import { textAt } from "../../../../test/support/unknown-values.ts";
 import { readAuditLog } from "../../src/journal/integration.ts";
 import { RequestStore, UNFINISHED_PER_KEY_MAX } from "../../src/journal/request-store.ts";
 import { Requests } from "../../src/journal/requests.ts";
@@ -60,6 +61,10 @@ test("the audit log is paged and filtered by caller", async () => {
   await expect(readAuditLog(store, { limit: "101" })).rejects.toThrow("invalid limit");
 });
 
+function codeOf(error: unknown): string {
+  return textAt(error, "code") ?? `${error}`;
+}
+
 /** Starts a server with one stored request, after some attempts that never ended. */
 async function restartAfter(crashes: number, isRevoked: boolean) {
   const { shared, add, claim } = await setUp();
@@ -82,7 +87,7 @@ async function restartAfter(crashes: number, isRevoked: boolean) {
     },
     {
       perform: () => Promise.resolve({ status: "succeeded", response: "ran" }),
-      describe: (error) => Object(error).code,
+      describe: codeOf,
     },
   );
   return await requests.find({ name: "erp" }, id, 60_000).finally(() => background.stop());
@@ -122,6 +127,6 @@ test.each([
 ])("%s", async (_, error, state, code) => {
   const { add, claim } = await setUp();
   await add(1);
-  const { response, dueMs } = resultOfError(error, { ...(await claim()), ...state }, (it) => Object(it).code);
+  const { response, dueMs } = resultOfError(error, { ...(await claim()), ...state }, codeOf);
   expect([response, dueMs === undefined]).toEqual([code, code !== undefined]);
 });

@@ -8,6 +8,7 @@ import type { FeedEvent, InboxItem } from "@touchmark/api";
 import { Amount, Height, idToText, MILLISECOND, Nanos, Quantity, toId } from "@touchmark/core";
 import { Webhook as Verifier } from "standardwebhooks";
 import { afterEach, expect, test, vi } from "vitest";
+import { listeningPort } from "../../../../test/support/ports.ts";
 import { ApiKeys } from "../../src/server/api-keys.ts";
 import { Database } from "../../src/server/database.ts";
 import { EventLog } from "../../src/server/event-log.ts";
@@ -17,6 +18,7 @@ import { noticesIn } from "../../src/webhooks/message.ts";
 import { Sender } from "../../src/webhooks/send.ts";
 import { type NewWebhook, WebhookStore } from "../../src/webhooks/store.ts";
 import { type Resolver, TargetPolicy } from "../../src/webhooks/targets.ts";
+import { headerTexts } from "./headers.ts";
 
 const RETRY_FOR_MS = 60_000;
 const account = (byte: number) => toId("acct", new Uint8Array(20).fill(byte));
@@ -65,7 +67,7 @@ async function setUp(resolve?: Resolver) {
     response.writeHead(status, { location: "/moved", "retry-after": status === 429 ? "30" : "" }).end();
   }).on("connection", () => state.connections++);
   await once(receiver.listen(0, "127.0.0.1"), "listening");
-  const { port } = Object(receiver.address());
+  const port = listeningPort(receiver);
   const origin = `http://127.0.0.1:${port}`;
   const stop = new AbortController();
   const timer = {
@@ -110,14 +112,16 @@ test("the standardwebhooks library accepts a message, and rejects an altered one
   const verifier = new Verifier(add().secret);
   events.append([transfer(1)]);
   await until(() => received.length === 1);
-  const { body = "", headers } = received[0] ?? {};
-  expect(verifier.verify(body, Object(headers))).toMatchObject({
+  const { body = "", headers = {} } = received[0] ?? {};
+  expect(verifier.verify(body, headerTexts(headers))).toMatchObject({
     type: "pay.transferred",
     timestamp: "2027-01-15T08:00:00.123Z",
     data: { currency: "EUR", amount: 5 },
     ledger: { cursor: "1.1", time: "1800000000123456789" },
   });
-  expect(() => verifier.verify(body.replace("EUR", "USD"), Object(headers))).toThrow("No matching signature");
+  expect(() => verifier.verify(body.replace("EUR", "USD"), headerTexts(headers))).toThrow(
+    "No matching signature",
+  );
 });
 
 test("after a rotation both secrets verify, and after a day only the new one is used", async () => {
@@ -126,8 +130,10 @@ test("after a rotation both secrets verify, and after a day only the new one is 
   const secret = store.rotateSecret(webhook, state.nowMs);
   events.append([transfer(1)]);
   await until(() => received.length === 1);
-  for (const it of [webhook.secret, secret])
-    expect(new Verifier(it).verify(`${received[0]?.body}`, Object(received[0]?.headers))).toBeDefined();
+  const { body = "", headers = {} } = received[0] ?? {};
+  for (const it of [webhook.secret, secret]) {
+    expect(new Verifier(it).verify(body, headerTexts(headers))).toBeDefined();
+  }
   expect(store.secretsOf(webhook, state.nowMs + 24 * 3_600_000)).toEqual([secret]);
 });
 
@@ -308,7 +314,7 @@ test("a receiver that switches protocols fails the attempt instead of blocking i
   });
   await once(receiver.listen(0, "127.0.0.1"), "listening");
   cleanups.push(() => receiver.close());
-  const url = `http://127.0.0.1:${Object(receiver.address()).port}`;
+  const url = `http://127.0.0.1:${listeningPort(receiver)}`;
   const sender = new Sender(new TargetPolicy([url]));
   expect(await sender.send({ url, headers: {}, body: "{}" }, new AbortController().signal)).toEqual({
     reason: "the connection closed without a valid response",

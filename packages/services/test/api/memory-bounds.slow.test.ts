@@ -4,6 +4,7 @@ import { must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { files, PieceTree, piecePlaces, pieceSecret, pieceSeeds, tokenToText } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { valueAt } from "../../../../test/support/unknown-values.ts";
 import { digestOf } from "../../../node/test/execution/test-chain.ts";
 import { LocalCopies } from "../../src/files/local-copies.ts";
 import { contentOf } from "../files/fixtures.ts";
@@ -51,9 +52,11 @@ async function addListedBatches({ chain, server }: TestNode) {
     paths.push(urlOf(getPiece, { token }));
   }
   const get = chain.view.get.bind(chain.view);
-  vi.spyOn(chain.view, "get").mockImplementation(
-    (space, key) => records.get(`${space.name} ${(Object(key).batch ?? key)?.[0]}`) ?? get(space, key),
-  );
+  vi.spyOn(chain.view, "get").mockImplementation((space, key) => {
+    const id = valueAt(key, "batch") ?? key;
+    const planted = id instanceof Uint8Array ? records.get(`${space.name} ${id[0]}`) : undefined;
+    return planted ?? get(space, key);
+  });
   return { paths, size };
 }
 

@@ -1,7 +1,7 @@
 /** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
 
 import { allItems } from "@touchmark/client";
-import { type IdKind, idToText, must } from "@touchmark/core";
+import { type IdKind, idToText, must, Nanos } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custody.ts";
@@ -13,6 +13,7 @@ import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";
+import { memberViewer } from "../api/member-viewer.ts";
 import { ChainBuilder, genesisOf } from "../test-chain.ts";
 import { FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, type IndexSettings, openDatabase, openSqlite } from "./indexed-node.ts";
@@ -81,7 +82,9 @@ function stockTests(database: NewDatabase): void {
       ...{ owner: textOf("acct", at % 2), number_key: at % 2 ? "brg" : `${at}` },
     }));
     const { sql } = await openWith(await database(), 40, { parts });
-    expect(await findSupplierParts(Object({ sql }), owner, "BRG")).toEqual([]);
+    const { view: state } = new FakeChainReader(new ChainBuilder(genesisOf()).start.writes);
+    const viewer = memberViewer(state, owner, Nanos.of(0n));
+    expect(await findSupplierParts({ sql, state, viewer }, owner, "BRG")).toEqual([]);
   });
 }
 

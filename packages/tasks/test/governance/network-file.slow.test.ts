@@ -4,6 +4,7 @@ import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, type Json, Nanos } from "@touchmark/core";
 import type { Role } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { objectAt } from "../../../../test/support/unknown-values.ts";
 import {
   checkNetworkFile,
   draftFromRequests,
@@ -270,8 +271,8 @@ test.for([
 });
 
 test("N-516 a genesis of an earlier ledger version reports no false gaps", () => {
-  const json = Object(draftFromRequests(FOUNDERS, PLAN).json);
-  const earlier = GenesisDraft.parse({ ...json, body: { ...json.body, ledgerVersion: 1 } });
+  const json = objectAt(draftFromRequests(FOUNDERS, PLAN).json);
+  const earlier = GenesisDraft.parse({ ...json, body: { ...objectAt(json, "body"), ledgerVersion: 1 } });
   expect(earlier.inspect().tradeGaps).toBeUndefined();
 });
 

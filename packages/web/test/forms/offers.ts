@@ -6,6 +6,7 @@ import { catalog, hasColumns } from "@touchmark/state";
 import { type AnyTask, DryRunStop, type Entries, performTask, TaskClient } from "@touchmark/tasks/internal";
 import { recordTitle, tasksForRecord } from "@touchmark/tasks/internal/views";
 import { vi } from "vitest";
+import { valueAt } from "../../../../test/support/unknown-values.ts";
 import { fileInputOf } from "../../src/records/file-input.ts";
 import type { Answers } from "./variants.ts";
 
@@ -57,7 +58,7 @@ async function distinctRecords(client: TaskClient) {
     for (const { id, record } of (await client.api.list(entity, { of }).catch(ignoreDenial))?.items ?? [])
       byOutline.set(JSON.stringify(toJson(entity.value, record), outline), {
         id: `${toJson(entity.key, id)}`,
-        unit: entity.idKind === "lot" ? Object(record).unit : "",
+        unit: entity.idKind === "lot" ? `${valueAt(record, "unit")}` : "",
       });
   }
   return [...byOutline.values()];

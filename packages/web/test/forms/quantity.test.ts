@@ -18,9 +18,9 @@ test("a form that is submitted before the unit of its goods has been read waits 
     return h(Form, { onSubmit: () => submitted.resolve(value), children });
   }
   const { body } = window.document;
-  render(h(Correction, { usualUnit: undefined }), Object(body));
+  render(h(Correction, { usualUnit: undefined }), body);
   body.querySelector("form")?.dispatchEvent(new window.Event("submit"));
   await setImmediate();
-  render(h(Correction, { usualUnit: "kg" }), Object(body));
+  render(h(Correction, { usualUnit: "kg" }), body);
   expect(await submitted.promise).toBe("0.5kg");
 });

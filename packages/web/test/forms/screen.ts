@@ -70,7 +70,7 @@ export class Screen {
   }
 
   private render(content: ComponentChild): void {
-    render(content, Object(this.body));
+    render(content, this.body);
   }
 
   private replaceBrowser(): void {
@@ -144,9 +144,12 @@ export class Screen {
       isVerified: true,
       isSuspended: false,
     };
-    vi.spyOn(network, "network").mockReturnValue(
-      Object({ trusted: client.options.trusted, access: "members" }),
-    );
+    vi.spyOn(network, "network").mockReturnValue({
+      trusted: client.options.trusted,
+      access: "members",
+      channel: undefined,
+      devnetService: undefined,
+    });
     selectChain(servedChain());
     vi.spyOn(account, "useMe").mockReturnValue(me);
     vi.spyOn(account, "useClient").mockReturnValue(client);

@@ -9,6 +9,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { expect } from "vitest";
 import { scratchDirectory, scratchFile } from "../../../support/devnet.ts";
+import { listeningPort } from "../../../support/ports.ts";
 
 const { SEED = "1", PYTHON = "python3", VITEST_POOL_ID } = process.env;
 /** One for each worker, because two test files can install at the same time. */
@@ -123,7 +124,7 @@ export async function runSchemathesis(
   const env = {
     ...process.env,
     SCHEMATHESIS_HOOKS: scratchFile("hooks.py", HOOKS),
-    SEEDS: `http://127.0.0.1:${Object(seeds.address()).port}`,
+    SEEDS: `http://127.0.0.1:${listeningPort(seeds)}`,
     STATUSES: statuses,
   };
   const all = [

@@ -3,11 +3,13 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { op } from "@touchmark/client";
-import { Amount } from "@touchmark/core";
+import { Amount, must } from "@touchmark/core";
 import { Webhook } from "standardwebhooks";
 import { expect, onTestFinished } from "vitest";
+import { headerTexts } from "../../../../packages/integrations/test/webhooks/headers.ts";
 import type { TestDevnet } from "../../../support/devnet.ts";
 import { claimPorts } from "../../../support/ports.ts";
+import { textAt, valueAt } from "../../../support/unknown-values.ts";
 import { type Ending, eventually } from "./command.ts";
 import { TestServer } from "./server.ts";
 
@@ -16,10 +18,7 @@ const PAYMENTS_PER_TRANSACTION_MAX = 50;
 
 interface Received {
   readonly id: unknown;
-  readonly message: {
-    readonly data: { readonly amount: number };
-    readonly ledger: { readonly cursor: string };
-  };
+  readonly message: unknown;
 }
 
 /** Verifies each message with the reference library. A message that fails verification is never acknowledged. */
@@ -30,7 +29,7 @@ async function startReceiver(port: number, secret: string) {
     text(request)
       .then((body) => {
         if (receiver.isDown) throw new Error("the receiver is down");
-        const message = Object(verifier.verify(body, Object(request.headers)));
+        const message = verifier.verify(body, headerTexts(request.headers));
         receiver.received.push({ id: request.headers["webhook-id"], message });
         response.writeHead(204).end();
       })
@@ -85,7 +84,7 @@ export async function expectOrderedDelivery(devnet: TestDevnet, perOutage: numbe
   const distinct = received.filter((it, at) => it.id !== received[at - 1]?.id);
   expect(received.length - distinct.length).toBeLessThanOrEqual(1);
   expect(new Set(distinct.map((it) => it.id)).size).toBe(amounts.length);
-  expect(distinct.map((it) => it.message.data.amount)).toEqual(amounts);
-  const cursors = distinct.map((it) => it.message.ledger.cursor);
+  expect(distinct.map((it) => valueAt(it.message, "data", "amount"))).toEqual(amounts);
+  const cursors = distinct.map((it) => must(textAt(it.message, "ledger", "cursor"), "the cursor"));
   expect(cursors).toEqual(cursors.toSorted((a, b) => a.localeCompare(b, "en", { numeric: true })));
 }

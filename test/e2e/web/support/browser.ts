@@ -7,6 +7,9 @@ import { expect, onTestFinished } from "vitest";
 import { launchChromium } from "../../../support/chromium.ts";
 import { countPage } from "../../../support/e2e-record/counter.ts";
 import { webDevnet } from "./devnet.ts";
+import type { PageWindow } from "./page-window.ts";
+
+declare const window: PageWindow;
 
 /** Only catches a page that hangs, so it leaves room for a slow host. */
 const TIMEOUT_MS = 60_000;
@@ -137,7 +140,7 @@ export async function settled(page: Page): Promise<void> {
   await page.waitForFunction(
     // The page's Content Security Policy forbids evaluating a string here.
     () => {
-      const { document } = Object(globalThis);
+      const { document } = window;
       return document.querySelector("h1, [role=alert]") && !document.querySelector("[aria-busy=true]");
     },
     undefined,

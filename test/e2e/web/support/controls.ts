@@ -2,6 +2,9 @@
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "playwright-core";
 import { PAGE_POLLING } from "./browser.ts";
+import type { PageWindow } from "./page-window.ts";
+
+declare const window: PageWindow;
 
 export function button(scope: Page | Locator, name: string | RegExp): Locator {
   return scope.getByRole("button", { name, exact: true });
@@ -38,9 +41,9 @@ async function signUntilDone(page: Page): Promise<void> {
     // A locator would check less and less often, and so wait longer than necessary.
     const state = await page.waitForFunction(
       () => {
-        const dialog = Object(globalThis).document.querySelector(".action-dialog");
-        const fieldError = Object(globalThis).document.querySelector(".field-error")?.innerText;
-        if (dialog === null) return !Object(globalThis).isAwaitingDialog && (fieldError ?? "done");
+        const dialog = window.document.querySelector(".action-dialog");
+        const fieldError = window.document.querySelector(".field-error")?.innerText;
+        if (dialog === null) return !window.isAwaitingDialog && (fieldError ?? "done");
         const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
         return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
       },
@@ -49,7 +52,7 @@ async function signUntilDone(page: Page): Promise<void> {
     );
     const step = await state.jsonValue();
     if (step === "done") return;
-    if (step !== "sign") throw new Error(step);
+    if (step !== "sign") throw new Error(`${step}`);
     await page.locator(".action-dialog [type=submit]").click();
   }
 }

@@ -4,6 +4,9 @@ import { emailedCode } from "@touchmark/devnet";
 import type { Page } from "playwright-core";
 import { PAGE_POLLING } from "./browser.ts";
 import { button, fill } from "./controls.ts";
+import type { PageWindow } from "./page-window.ts";
+
+declare const window: PageWindow;
 
 /** Gives the tab an authenticator that verifies the user without a prompt. Returns the function that removes it. */
 export async function addAuthenticator(page: Page, { hasPrf = true } = {}): Promise<() => Promise<unknown>> {
@@ -44,8 +47,7 @@ export async function confirmEmailAddress(page: Page, actors: Actors, email: str
   await page.getByRole("link", { name: "test mailbox" }).waitFor();
   const code = await emailedCode(actors, email);
   await page.waitForFunction(
-    (expected) =>
-      Object(globalThis).document.querySelector("[autocomplete=one-time-code]").value === expected,
+    (expected) => window.document.querySelector("[autocomplete=one-time-code]")?.value === expected,
     code,
     PAGE_POLLING,
   );

@@ -1,3 +1,4 @@
+import { isObject } from "@touchmark/core";
 import { allowanceOf, CUSTOMER_LIMITS, payingCustomers, storageLimitOf } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -33,9 +34,9 @@ test.each([
     key,
     value,
   ) {
-    const isUnverified = Object(value).status === "UNVERIFIED";
+    const isUnverified = isObject(value) && value["status"] === "UNVERIFIED";
     if (isUnverified) replaced++;
-    plant.call(this, space, key, isUnverified ? { ...Object(value), status: "ADMITTED" } : value);
+    plant.call(this, space, key, isUnverified ? { ...value, status: "ADMITTED" } : value);
   });
   onTestFinished(() => spy.mockRestore());
   const coverage: Coverage = new Map();

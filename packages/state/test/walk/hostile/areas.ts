@@ -1,6 +1,7 @@
 /** With equal weights for 300 operations, few would meet on one record. A walk's seed selects one area. */
 import { must, Quantity } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
+import { valueAt } from "../../../../../test/support/unknown-values.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { jobs, lots, units } from "../../../src/records/all.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
@@ -100,7 +101,7 @@ const AREAS = {
       /^(?:batch\.|job\.(?:declare|amend)|shipment\.(?:despatch|receive)|part\.(?:register|correct|setBill|approveDeviation)|lot\.(?:import|count|restore|inspect)|recall\.open)/,
     targets: [
       ...anyUse("batch.reverse", "job.amend", "part.correct", "part.approveDeviation"),
-      oneUse("job.declare", "deviation", (op) => Object(op["output"]).deviation !== undefined),
+      oneUse("job.declare", "deviation", (op) => valueAt(op, "output", "deviation") !== undefined),
       RECALL_OF_JOBS,
     ],
   },
