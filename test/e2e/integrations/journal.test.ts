@@ -21,7 +21,7 @@ import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-pr
 import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
-import { objectAt, textAt } from "../../support/unknown-values.ts";
+import { objectAt, valueAt } from "../../support/unknown-values.ts";
 import { eventually } from "./support/command.ts";
 import { balanceOfBen, expectEachWriteOnce, startReplicas } from "./support/replicas.ts";
 
@@ -101,7 +101,7 @@ async function setUp(limit: number, databaseUrl?: string) {
           });
           return { status: "succeeded", response: "paid" };
         },
-        describe: (error) => textAt(error, "fix", "record") ?? textAt(error, "code") ?? `${error}`,
+        describe: (error) => `${valueAt(error, "fix", "record") ?? valueAt(error, "code") ?? error}`,
       },
     );
     onTestFinished(() => background.stop());

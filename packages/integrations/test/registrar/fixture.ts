@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { textAt } from "../../../../test/support/unknown-values.ts";
+import { valueAt } from "../../../../test/support/unknown-values.ts";
 import { People } from "../../src/registrar/people.ts";
 
 export function openPeople(directory = mkdtempSync(join(tmpdir(), "touchmark-registrar-"))) {
@@ -20,6 +20,6 @@ export async function outcomeOf(call: () => unknown): Promise<string> {
     await call();
     return "ok";
   } catch (error) {
-    return textAt(error, "code") ?? `${error}`;
+    return `${valueAt(error, "code") ?? error}`;
   }
 }

@@ -5,7 +5,7 @@ import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
-import { textAt } from "../../../../test/support/unknown-values.ts";
+import { valueAt } from "../../../../test/support/unknown-values.ts";
 import { readAuditLog } from "../../src/journal/integration.ts";
 import { RequestStore, UNFINISHED_PER_KEY_MAX } from "../../src/journal/request-store.ts";
 import { Requests } from "../../src/journal/requests.ts";
@@ -62,7 +62,7 @@ test("the audit log is paged and filtered by caller", async () => {
 });
 
 function codeOf(error: unknown): string {
-  return textAt(error, "code") ?? `${error}`;
+  return `${valueAt(error, "code") ?? error}`;
 }
 
 /** Starts a server with one stored request, after some attempts that never ended. */
