@@ -89,6 +89,21 @@ describe("lint rules for all packages", () => {
   ])("%s", (rule, text) => {
     expect(lint({ "packages/node/src/planted.ts": text })).toContainEqual(expect.stringContaining(rule));
   });
+
+  test("Object must not be called in any directory, but its functions are allowed", () => {
+    const forbidden = {
+      "packages/node/src/call.ts": "Object(1).name",
+      "packages/node/test/construct.ts": "new Object(1)",
+      "packages/state/src/pure.ts": "{ ...Object(1) }",
+      "scripts/call.ts": "Object(1)",
+    };
+    const findings = lint({ ...forbidden, "packages/node/src/allowed.ts": "Object.keys({})" });
+
+    const paths = findings
+      .filter((it) => it.includes("propertiesOf"))
+      .map((it) => /file=([^,]+)/.exec(it)?.[1]);
+    expect(paths.sort()).toEqual(Object.keys(forbidden).map((it) => expect.stringContaining(it)));
+  });
 });
 
 test("source files must not import each other, even for types", () => {

@@ -23,7 +23,7 @@ function jsonIn(path: string): unknown {
 }
 
 function member(json: unknown, name: unknown): unknown {
-  return typeof name === "string" ? Object(json)[name] : undefined;
+  return Object.entries(json ?? {}).find(([key]) => key === name)?.[1];
 }
 
 export function domainsOfChain(home: string, genesis: unknown): KnownDomains {

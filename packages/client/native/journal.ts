@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { OutboxEntry } from "@touchmark/client";
-import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
+import { bytesToHex, hexToBytes, type Json, propertiesOf } from "@touchmark/core";
 import { hasCode, writeDurably } from "@touchmark/light/native";
 import { InputError, inputErrorFrom } from "../src/errors.ts";
 import {
@@ -137,7 +137,7 @@ export class Journal implements RunOutbox {
       throw inputErrorFrom(cause, `cannot read ${path}`, advice);
     }
 
-    const { fingerprint, transaction }: Readonly<Record<string, unknown>> = Object(json);
+    const { fingerprint, transaction } = propertiesOf(json);
     const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
     if (bytes === undefined || typeof fingerprint !== "string") {
       throw new InputError(`${path} is corrupt`, advice);

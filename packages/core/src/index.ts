@@ -13,3 +13,4 @@ export { closestMatch } from "./util/closest-match.ts";
 export * from "./util/errors.ts";
 export { offHeapCopier } from "./util/off-heap.ts";
 export * from "./util/prng.ts";
+export { propertiesOf } from "./util/properties.ts";

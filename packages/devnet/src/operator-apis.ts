@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
+import { propertiesOf } from "@touchmark/core";
 import { type Devnet, nodeHome } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
 import { nodeApi } from "./node-api.ts";
@@ -28,7 +29,7 @@ export async function withOperatorApis<T>(
       await sleep(SOCKET_RETRY_MS);
       response = await send(index, "apiKeyIssue");
     }
-    const apiKey: unknown = Object(response).result?.apiKey;
+    const { apiKey } = propertiesOf(propertiesOf(response)["result"]);
     if (typeof apiKey === "string") return nodeApi(devnet, index, { apiKey });
     const advice =
       "See the node's log. If its admin socket is unavailable, choose a shorter path with --home.";

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { propertiesOf } from "@touchmark/core";
 import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
 import {
   type Calibration,
@@ -161,7 +162,7 @@ async function simulate(workerData: CurveTask): Promise<readonly CurvePoint[]> {
   try {
     for await (const [point] of on(worker, "message", { close: ["exit"] })) points.push(point);
   } catch (error) {
-    if (Object(error).code !== "ERR_WORKER_OUT_OF_MEMORY") throw error;
+    if (propertiesOf(error)["code"] !== "ERR_WORKER_OUT_OF_MEMORY") throw error;
     console.error(
       `The curve of ${workerData.validators} validators ends early, because the simulator ran out of memory.`,
     );

@@ -1,4 +1,4 @@
-import { closestMatch } from "@touchmark/core";
+import { closestMatch, propertiesOf } from "@touchmark/core";
 import { UsageError } from "./flags.ts";
 
 /** An error quotes this much of a wrong value. */
@@ -85,7 +85,7 @@ export class JsonField {
 
   private child(key: string): JsonField {
     const path = this.path === "" ? key : `${this.path}.${key}`;
-    return new JsonField(this.file, path, Reflect.get(Object(this.value), key));
+    return new JsonField(this.file, path, propertiesOf(this.value)[key]);
   }
 
   private expected(description: string, advice?: string): never {

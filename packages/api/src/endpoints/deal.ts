@@ -1,6 +1,15 @@
 /** The other party and the money of any record. The inbox, forms and pickers show them beside its name. */
-import { Amount, type Id, toId } from "@touchmark/core";
-import { amountDue, type BusinessTime, orderTotal, purchaseTotal } from "@touchmark/state";
+import { Amount, type Id, propertiesOf, toId } from "@touchmark/core";
+import {
+  amountDue,
+  type BusinessTime,
+  invoices,
+  isRecordOf,
+  orders,
+  orderTotal,
+  purchaseOrders,
+  purchaseTotal,
+} from "@touchmark/state";
 import type { InboxItem } from "./inbox.ts";
 
 export type Deal = Pick<InboxItem, "party" | "price">;
@@ -33,13 +42,18 @@ const PARTY_FIELDS = [
   "funder",
 ];
 
-function amountOf(kind: string, fields: Fields, time: BusinessTime): unknown {
-  const { amount, deposit, terms, offer, lines, payment } = fields;
-  if (kind === "inv") return amountDue(Object(fields), time);
-  // An order that is paid outside the ledger can be in a currency that the ledger does not have.
-  if (kind === "pord") return Object(payment).kind === "outside" ? undefined : purchaseTotal(Object(lines));
-  if (kind === "ordr") return terms === undefined ? undefined : orderTotal(Object(terms));
-  return Object(offer).price?.amount ?? amount ?? deposit;
+function offeredPrice({ offer }: Fields): Fields {
+  return propertiesOf(propertiesOf(offer)["price"]);
+}
+
+function amountOf(kind: string, record: unknown, fields: Fields, time: BusinessTime): unknown {
+  if (isRecordOf(invoices, kind, record)) return amountDue(record, time);
+  if (isRecordOf(purchaseOrders, kind, record)) {
+    // An order that is paid outside the ledger can be in a currency that the ledger does not have.
+    return record.payment.kind === "outside" ? undefined : purchaseTotal(record.lines);
+  }
+  if (isRecordOf(orders, kind, record)) return orderTotal(record.terms);
+  return offeredPrice(fields)["amount"] ?? fields["amount"] ?? fields["deposit"];
 }
 
 export function dealOf(
@@ -48,7 +62,8 @@ export function dealOf(
   isMe: (id: Id<"acct">) => boolean,
   time: BusinessTime,
 ): Deal {
-  const fields: Fields = { ...Object(record).terms, ...Object(record) };
+  const own = propertiesOf(record);
+  const fields: Fields = { ...propertiesOf(own["terms"]), ...own };
   // The community fund is only the formal issuer of a quality notice.
   if (kind === "rcll" && fields["cause"] !== "recall" && fields["cause"] !== "block") {
     return { party: undefined, price: undefined };
@@ -57,8 +72,8 @@ export function dealOf(
     const id = fields[role];
     return id instanceof Uint8Array ? [{ role, id: toId("acct", id) }] : [];
   }).find((it) => !isMe(it.id));
-  const currency: unknown = fields["currency"] ?? Object(fields["offer"]).price?.currency;
-  const amount = amountOf(kind, fields, time);
+  const currency = fields["currency"] ?? offeredPrice(fields)["currency"];
+  const amount = amountOf(kind, record, fields, time);
   const isPriced =
     typeof currency === "string" && typeof amount === "number" && Amount.is(amount) && amount > 0;
   return { party, price: isPriced ? { currency, amount } : undefined };

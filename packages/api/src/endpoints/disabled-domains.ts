@@ -1,3 +1,4 @@
+import { propertiesOf } from "@touchmark/core";
 import { catalog, namesOnlyIn, registry } from "@touchmark/state";
 import type { Domain } from "../declaration/domain.ts";
 import type { JsonSchema } from "../declaration/json-schema.ts";
@@ -37,7 +38,10 @@ function namesByKind(disabled: readonly string[]): readonly Names[] {
 export function withoutDomains(document: JsonSchema, disabled: readonly string[]): JsonSchema {
   if (disabled.length === 0) return document;
   const kinds = namesByKind(disabled);
-  const nameOf = (choice: unknown): unknown => Object(choice).properties?.kind?.const ?? choice;
+  const nameOf = (choice: unknown): unknown => {
+    const { kind } = propertiesOf(propertiesOf(choice)["properties"]);
+    return propertiesOf(kind)["const"] ?? choice;
+  };
   // A word such as "advance" can have other meanings, so only a list of one kind of name is shortened.
   const shorten = (choices: readonly unknown[]) => {
     const kind = kinds.find(({ all }) => choices.every((it) => all.includes(nameOf(it))));

@@ -45,7 +45,7 @@ function recordColumns({ value: { shape } }: ListedEntity): readonly CsvColumn[]
       name: shape.kind === "tuple" ? shownField(shape.fields, column.name) : column.name,
       read: (row) => {
         const cell = column.read(row);
-        return column.shape.kind === "list" && cell ? shownJson(column.shape, Object(cell)) : cell;
+        return column.shape.kind === "list" && Array.isArray(cell) ? shownJson(column.shape, cell) : cell;
       },
     }),
   );

@@ -1,5 +1,6 @@
 /** Finds and reads the Prometheus metrics of nodes. */
 import { nodeFetch } from "@touchmark/client/native";
+import { propertiesOf } from "@touchmark/core";
 import { PORTS } from "../session/node-address.ts";
 import { usageError } from "../terminal/errors.ts";
 
@@ -77,8 +78,8 @@ export async function readMetrics({ url, authorization }: MetricsSource): Promis
     const values = parseMetrics(text);
     return values.has("cpu_seconds_total") ? values : problemOf(response.status, text);
   } catch (error) {
-    return signal.aborted
-      ? "no response in time"
-      : `unreachable, ${Object(error).cause?.code ?? "invalid response"}`;
+    if (signal.aborted) return "no response in time";
+    const { code } = propertiesOf(propertiesOf(error)["cause"]);
+    return `unreachable, ${code ?? "invalid response"}`;
   }
 }

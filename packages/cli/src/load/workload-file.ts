@@ -5,6 +5,7 @@
 import { statSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
+import { propertiesOf } from "@touchmark/core";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { CliError, didYouMean, EXIT, toCliError, usageError } from "../terminal/errors.ts";
 import type { WorkloadDefinition } from "./workload-api.ts";
@@ -89,7 +90,7 @@ export async function inWorkload<T>(phase: string, run: () => T | Promise<T>): P
 }
 
 function checkDefinition(value: unknown): asserts value is WorkloadDefinition {
-  const { keys, setup, start, teardown, ...others } = Object(value);
+  const { keys, setup, start, teardown, ...others } = propertiesOf(value);
   if (typeof start !== "function") {
     throw new Error("its default export must be defineWorkload({ keys, start })");
   }

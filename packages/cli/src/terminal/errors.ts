@@ -136,7 +136,8 @@ const PORT_ADVICE =
 /** Advice for a port that accepts connections, but does not speak the URL's protocol. */
 function protocolAdvice({ code, subject: url, cause }: ClientError): string | undefined {
   if (code !== "NODE_UNREACHABLE" || !(cause instanceof Error)) return undefined;
-  const reason = String(Object(cause.cause).code);
+  const inner = cause.cause;
+  const reason = typeof inner === "object" && inner !== null && "code" in inner ? String(inner.code) : "";
   if (/^EPROTO$|^ERR_SSL_/.test(reason)) {
     return `The TLS handshake failed. If the node has no certificate, use ${url.replace("https:", "http:")}.`;
   }

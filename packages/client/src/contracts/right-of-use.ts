@@ -12,6 +12,7 @@ import {
   isRejection,
   type Json,
   type Nanos,
+  propertiesOf,
   SIGNATURE_BYTES,
   text,
   toJson,
@@ -122,7 +123,7 @@ export function verifyRightOfUse(
   { unit, now, challenge, minHeight = 0 }: RightOfUseCheck,
   crypto: LightCrypto = PORTABLE_CRYPTO,
 ): VerifiedRight {
-  const file: Readonly<Record<string, unknown>> = Object(json);
+  const file = propertiesOf(json);
   const { record: right, height } = provenRecord(trusted, crypto, file["right"], rightsOfUse, unit);
 
   const renew = "Ask the customer for a new file.";

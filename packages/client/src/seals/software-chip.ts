@@ -8,6 +8,7 @@ import {
   isSecretKey,
   portableHasher,
   portableSigner,
+  propertiesOf,
   type SignatureAlgorithm,
   secretKeyFromSeed,
   toSecretKey,
@@ -59,7 +60,7 @@ function bytesOf(hex: unknown): Uint8Array {
 }
 
 function isChipRecord(value: unknown): value is ChipRecord {
-  const fields: Readonly<Record<string, unknown>> = Object(value);
+  const fields = propertiesOf(value);
   const { touchmarkChip, profile, algorithm, uid, secret, counter, isOpened } = fields;
   return (
     Object.keys(fields).length === FIELD_COUNT &&

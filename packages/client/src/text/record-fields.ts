@@ -6,6 +6,7 @@ import {
   type IdKind,
   idFromText,
   isRejection,
+  propertiesOf,
 } from "@touchmark/core";
 import { catalog, type Entity } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
@@ -33,7 +34,7 @@ export function entityOfId(
 
 /** The units for the fields of an object in its JSON form. Its own currency and unit replace the outer ones. */
 export function unitsOf(shapes: FieldShapes, json: Readonly<Record<string, unknown>>, outer: Units): Units {
-  const terms: Readonly<Record<string, unknown>> = Object(json["terms"] ?? json["agreement"]);
+  const terms = propertiesOf(json["terms"] ?? json["agreement"]);
   const { currency = terms["currency"], unit } = json;
   return {
     currency: typeof currency === "string" ? currency : outer.currency,

@@ -1,5 +1,5 @@
 /** The ledger stores a part as a version. Users and their systems see the name `part` instead. */
-import type { FieldShapes, Json, Shape } from "@touchmark/core";
+import { type FieldShapes, isObject, type Json, type Shape } from "@touchmark/core";
 import { batchNumber, catalog, derived, registry } from "@touchmark/state";
 
 /** The records, operations and events of the market for designs, which do have versions. */
@@ -63,15 +63,14 @@ export function shownKind(fields: FieldShapes, kind: string, medium: Medium = "d
 export function shownJson(shape: Shape, json: Json, medium: Medium = "data"): Json {
   if (shape.kind === "optional") return shownJson(shape.of, json, medium);
   if (shape.kind === "list" && Array.isArray(json)) return json.map((it) => shownJson(shape.of, it, medium));
-  if (typeof json !== "object" || json === null) return json;
+  if (!isObject(json)) return json;
 
-  const values: Readonly<Record<string, Json>> = Object(json);
-  const variant = shape.kind === "variant" ? shape.kinds[`${values["kind"]}`] : undefined;
+  const variant = shape.kind === "variant" ? shape.kinds[`${json["kind"]}`] : undefined;
   const fields = shape.kind === "tuple" ? shape.fields : variant;
   if (fields === undefined) return json;
 
   return Object.fromEntries(
-    Object.entries(values).map(([name, value]) => {
+    Object.entries(json).map(([name, value]) => {
       if (variant && name === "kind") return [name, shownKind(variant, `${value}`, medium)];
       return [
         shownField(fields, name, medium),

@@ -1,3 +1,4 @@
+import { propertiesOf } from "@touchmark/core";
 import { defaultParams, VALIDATORS_MAX } from "../protocol/params.ts";
 import { RULES, type Rules, UPGRADABLE_PARAMS, type Upgrade } from "../protocol/rules.ts";
 import type { Effect, Input, ReplicaConfig, StateMachine } from "../state/io.ts";
@@ -16,8 +17,8 @@ function findShapeDefect(path: string, actual: unknown, standard: unknown): stri
     return `must export ${path} with the type ${typeof standard}, got ${typeof actual}. Start from a copy of RULES`;
   }
   if (typeof standard !== "object" || Array.isArray(standard)) return undefined;
-  const given = Object(actual);
-  const expected = Object(standard);
+  const given = propertiesOf(actual);
+  const expected = propertiesOf(standard);
   return Object.keys({ ...expected, ...given })
     .map((key) => findShapeDefect(`${path}.${key}`, given[key], expected[key]))
     .find((it) => it !== undefined);
@@ -30,8 +31,8 @@ function findChangeDefect(path: string, actual: unknown, allowed: unknown): stri
     return `must export ${path} with the type ${typeof allowed}, got ${typeof actual}`;
   }
   if (typeof allowed !== "object") return undefined;
-  return Object.entries(Object(actual))
-    .map(([key, value]) => findChangeDefect(`${path}.${key}`, value, Object(allowed)[key]))
+  return Object.entries(propertiesOf(actual))
+    .map(([key, value]) => findChangeDefect(`${path}.${key}`, value, propertiesOf(allowed)[key]))
     .find((it) => it !== undefined);
 }
 

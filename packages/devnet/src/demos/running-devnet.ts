@@ -1,5 +1,6 @@
 /** Access to a devnet that another process runs, through its `DevnetService`. */
 import type { NodeHost } from "@touchmark/client/native";
+import { propertiesOf } from "@touchmark/core";
 import { Actors } from "../actors.ts";
 import { DevnetChannel } from "../channel.ts";
 import { type Devnet, serviceUrl } from "../devnet-home.ts";
@@ -20,7 +21,7 @@ async function request(devnet: Devnet, method: string, path: string, signal: Abo
   const response = await fetch(origin + path, { method, headers: { origin }, signal }).catch(() => undefined);
   if (response === undefined) throw failure("it does not respond");
   const json: unknown = await response.json();
-  if (!response.ok) throw failure(Object(json).error);
+  if (!response.ok) throw failure(propertiesOf(json)["error"]);
   return json;
 }
 
@@ -29,7 +30,8 @@ export async function devnetStatus(
   devnet: Devnet,
 ): Promise<"stopped" | "starting" | "ready"> {
   const signal = AbortSignal.any([host.interrupted, AbortSignal.timeout(STATUS_TIMEOUT_MS)]);
-  const { chainId, isReady } = Object(await request(devnet, "GET", "/status", signal).catch(() => undefined));
+  const status = await request(devnet, "GET", "/status", signal).catch(() => undefined);
+  const { chainId, isReady } = propertiesOf(status);
   if (chainId !== devnet.chainId) return "stopped";
   return isReady === true ? "ready" : "starting";
 }

@@ -1,3 +1,4 @@
+import { propertiesOf } from "@touchmark/core";
 import { LEDGER_VERSION } from "./ledger-version.ts";
 
 /**
@@ -17,7 +18,7 @@ export function formatMismatch(format: number): string | undefined {
 export function genesisFormatMismatch(json: unknown): string | undefined {
   if (typeof json !== "object" || json === null || !("body" in json && "format" in json)) return undefined;
   const mismatch = typeof json.format === "number" ? formatMismatch(json.format) : undefined;
-  const { ledgerVersion }: { readonly ledgerVersion?: unknown } = Object(json.body);
+  const { ledgerVersion } = propertiesOf(json.body);
   if (mismatch !== undefined || typeof ledgerVersion !== "number" || ledgerVersion <= LEDGER_VERSION) {
     return mismatch;
   }

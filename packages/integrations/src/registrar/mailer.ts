@@ -1,4 +1,6 @@
 /** Sends plain-text email over SMTP. */
+
+import { propertiesOf } from "@touchmark/core";
 import { HttpError } from "../server/http-error.ts";
 import { isLoopback } from "../server/settings.ts";
 import type { SmtpSettings } from "./settings.ts";
@@ -35,7 +37,7 @@ export async function smtpMailer({ host, port, auth, from }: SmtpSettings): Prom
     async send(mail) {
       await transport.sendMail({ from, ...mail }).catch((error: unknown) => {
         // The SMTP server's own text usually repeats the address.
-        const { code, responseCode }: Readonly<Record<string, unknown>> = Object(error);
+        const { code, responseCode } = propertiesOf(error);
         const cause = [code, responseCode].filter((it) => it !== undefined).join(" ");
         throw new HttpError(
           503,

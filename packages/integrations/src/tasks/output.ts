@@ -113,7 +113,12 @@ const NET_PRICE_PROPERTIES = {
   vatBps: { type: "integer", description: "The VAT rate, in hundredths of a percent." },
 };
 
-async function netPriceOf({ vatBps, ...net }: UnitPrice, context: Context) {
+async function netPriceOf(json: unknown, context: Context) {
+  // A price can be optional.
+  const price = fromJson(unitPrice, json);
+  if (isRejection(price)) return {};
+
+  const { vatBps, ...net } = price;
   return vatBps === undefined ? {} : { netPrice: await decimalPrice(net, context), vatBps };
 }
 
@@ -205,7 +210,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
       }
     }
     if (hasPrice) {
-      Object.assign(written, await netPriceOf(Object(json["price"]), { ...outer, currency, unit }));
+      Object.assign(written, await netPriceOf(json["price"], { ...outer, currency, unit }));
     }
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };

@@ -2,7 +2,7 @@
 import { type JsonSchema, pascalCase } from "@touchmark/api";
 import { TransactionError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
-import { idToText, type Json, toJson } from "@touchmark/core";
+import { idToText, type Json, propertiesOf, toJson } from "@touchmark/core";
 import { withTaskNames } from "@touchmark/importer/internal/catalog";
 import { type Op, participants, registry, roleCovers } from "@touchmark/state";
 import {
@@ -165,7 +165,7 @@ function savesFile({ input }: AnyTask): boolean {
 export function resultSchema(task: AnyTask): JsonSchema {
   const schema = schemaOf(outputsOf(task), `${pascalCase(task.name)}Result`, OUTPUT_SCHEMAS);
   if (!savesFile(task)) return schema;
-  const { properties, required } = Object(schema);
+  const { properties, required } = schema;
   return { ...schema, properties: { ...properties, download: UPLOAD }, required: [...required, "download"] };
 }
 
@@ -203,7 +203,7 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
   try {
     const { report, data } = await performTask(client, call.task, entries, given);
     const written = await writeOutputs(client, outputsOf(call.task), data);
-    const result: Json = JSON.parse(JSON.stringify({ ...Object(written), download }));
+    const result: Json = JSON.parse(JSON.stringify({ ...propertiesOf(written), download }));
     return { message: report.message, result, summary, warnings };
   } catch (error) {
     const refusal = error instanceof DryRunStop ? error.refusal : error;

@@ -1,5 +1,6 @@
 /** Turns the errors of tasks into problems that name the field. */
 import { ApiError, ClientError, InputError, TransactionError } from "@touchmark/client";
+import { propertiesOf } from "@touchmark/core";
 import { HttpError, toHttpError } from "../server/http-error.ts";
 
 const INPUT_INVALID = "INPUT_INVALID";
@@ -23,7 +24,7 @@ function textsIn(value: unknown, path: string): readonly { path: string; text: s
 function fieldOf(error: Error, input: unknown): string | undefined {
   const field = error instanceof InputError ? error.field : undefined;
   const subject = error instanceof ClientError ? error.subject : undefined;
-  const quoted = textsIn(field === undefined ? input : Object(input)[field], field ?? "").filter(
+  const quoted = textsIn(field === undefined ? input : propertiesOf(input)[field], field ?? "").filter(
     ({ text }) =>
       error.message.includes(JSON.stringify(text)) ||
       error.message.startsWith(`${text} is `) ||

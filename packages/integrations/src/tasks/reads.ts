@@ -21,6 +21,7 @@ import {
   idToText,
   isRejection,
   optional,
+  propertiesOf,
   toId,
   toJson,
   tuple,
@@ -134,7 +135,7 @@ function recordOperation(domain: string, entity: Entity): Operation {
     ...reading(domain, `records/${entity.path}/{reference}`, `get${name}`, `Get one ${entity.noun}`),
     description: "The record is verified against the validators' signatures.",
     query: {},
-    response: { ...schema, properties: { ...Object(schema["properties"]), ...added } },
+    response: { ...schema, properties: { ...propertiesOf(schema["properties"]), ...added } },
     async handle({ client, param }) {
       const id = await resolveKey(client, entity, param("reference"));
       const { record, lockedFiles } = await readRecord(client, entity, id);
@@ -143,7 +144,7 @@ function recordOperation(domain: string, entity: Entity): Operation {
       for (const idText of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX)) {
         names[idText] = await lookUpName(client, idText).catch(ignoreDenial);
       }
-      return { ...Object(await write(json, { client, reads: new Map() })), names, lockedFiles };
+      return { ...propertiesOf(await write(json, { client, reads: new Map() })), names, lockedFiles };
     },
   });
 }

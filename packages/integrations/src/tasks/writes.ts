@@ -1,5 +1,6 @@
 /** Renders a task as an endpoint. */
 import { integerParameter, type JsonSchema, type Parameter, pascalCase, requiredText } from "@touchmark/api";
+import { assert, propertiesOf } from "@touchmark/core";
 import type { AnyTask } from "@touchmark/tasks";
 import type { Requests, TaskRequest } from "../journal/requests.ts";
 import { HttpError } from "../server/http-error.ts";
@@ -83,7 +84,7 @@ function requestSchema(title: string, result: JsonSchema): JsonSchema {
 
 function describe({ id, task, status, created, transactions, response }: TaskRequest) {
   const request = { id, url: `/v1/requests/${id}`, task, status, createdAt: created, transactions };
-  const stored: Readonly<Record<string, unknown>> = Object(response);
+  const stored = propertiesOf(response);
   return { ...request, ...(status === "failed" ? { error: response } : stored) };
 }
 
@@ -91,7 +92,9 @@ function respond({ reply }: Call, request: TaskRequest): unknown {
   const described = describe(request);
   reply.headers({ location: described.url, "idempotent-replayed": `${request.isReplay}` });
   if (request.status === "failed") {
-    reply.code(Object(request.response).status).type("application/problem+json");
+    const { status } = propertiesOf(request.response);
+    assert(typeof status === "number", "the response of a failed request has no status");
+    reply.code(status).type("application/problem+json");
     return request.response;
   }
   reply.code(request.status === "succeeded" ? 200 : 202);

@@ -2,7 +2,7 @@
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import type { FeedEvent, InboxItem, OrderNotice } from "@touchmark/api";
 import { shownJson } from "@touchmark/client/text";
-import { idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { idToText, isObject, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import { endsSoon, riskOf } from "@touchmark/tasks/internal/overview";
 import { inboxSummary } from "@touchmark/tasks/internal/views";
@@ -40,7 +40,7 @@ export function messageOf(
   const body = {
     type: event.kind,
     timestamp: isoTime(time),
-    data: hidesJob ? { ...Object(data), job: undefined } : data,
+    data: hidesJob && isObject(data) ? { ...data, job: undefined } : data,
     ledger: { chainId, cursor, height, time: String(time), txid: txid && Buffer.from(txid).toString("hex") },
   };
   return { id: messageId(chainId, cursor), body: JSON.stringify(body) };

@@ -61,7 +61,7 @@ async function replyTo(call: ServiceCall, services: object): Promise<ServiceRepl
 }
 
 function isServiceCall(message: unknown): message is ServiceCall {
-  return "callId" in Object(message);
+  return typeof message === "object" && message !== null && "callId" in message;
 }
 
 /** Replies to the worker's calls until it sends another message. Resolves to undefined if the worker exits first. */

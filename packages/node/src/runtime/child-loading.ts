@@ -7,18 +7,22 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { getEnvironmentData, setEnvironmentData, type Worker } from "node:worker_threads";
 import { waitForChange } from "./wait-for-change.ts";
 
-const FLAGS_KEY = "touchmark-child-loading";
+const OWN_FLAG_KEY = "touchmark-child-loading";
+const PARENT_FLAG_KEY = "touchmark-parent-loading";
 const LOADING = 1;
 /** Loading can take tens of seconds on an overloaded host. */
 const WAIT_MS_MAX = 60_000;
 const CHECK_MS = 10;
 
 /** The main thread has no flag. */
-const flags: { readonly own?: Int32Array; readonly parent?: Int32Array } = Object(
-  getEnvironmentData(FLAGS_KEY),
-);
+function flagIn(key: string): Int32Array | undefined {
+  const flag: unknown = getEnvironmentData(key);
+  return flag instanceof Int32Array ? flag : undefined;
+}
+
+const own = flagIn(OWN_FLAG_KEY);
+const parent = flagIn(PARENT_FLAG_KEY);
 const workerFlags = new WeakMap<Worker, Int32Array>();
-const { own, parent } = flags;
 
 // This runs after an uncaught exception, but not after `terminate`.
 if (own !== undefined) process.on("exit", () => waitForChange(own, LOADING, WAIT_MS_MAX));
@@ -34,7 +38,8 @@ function clear(flag: Int32Array | undefined): void {
 /** Sets this thread's flag until the new worker calls `markLoaded` or exits. */
 export function trackLoading(create: () => Worker): Worker {
   const flag = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  setEnvironmentData(FLAGS_KEY, { own: flag, parent: own });
+  setEnvironmentData(OWN_FLAG_KEY, flag);
+  setEnvironmentData(PARENT_FLAG_KEY, own);
   if (own !== undefined) Atomics.store(own, 0, LOADING);
   const worker = create();
   workerFlags.set(worker, flag);

@@ -11,7 +11,7 @@ import {
   type User,
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
-import { bytesToHex, Height } from "@touchmark/core";
+import { bytesToHex, Height, propertiesOf } from "@touchmark/core";
 import {
   ACCEPTED_MODULES,
   canReadAgain,
@@ -349,8 +349,8 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .action(async () => {
       const result = await callRunningNode(run.home, { kind: "reload" });
       if (result === undefined) throw new NodeError("NODE_STOPPED", { at: run.home });
-      const { ok, message } = Object(result);
-      run.print(result, message);
+      const { ok, message } = propertiesOf(result);
+      run.print(result, typeof message === "string" ? message : undefined);
       if (ok !== true) run.exitCode = EXIT.setup;
     });
 }

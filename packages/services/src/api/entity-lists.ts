@@ -25,6 +25,8 @@ import {
   fileRequestCounts,
   isImplicitJob,
   isLinked,
+  isRecordOf,
+  jobs,
   type Keyspace,
   type LinkedEntity,
   listAudienceOf,
@@ -142,7 +144,7 @@ export async function entityPage(
     statusOf(record) !== "UNLISTED" &&
     // PT-1: a part's design record only names its owner.
     statusOf(record) !== "PART" &&
-    !(entity.idKind === "job" && isImplicitJob(Object(record))) &&
+    !(isRecordOf(jobs, entity.idKind, record) && isImplicitJob(record)) &&
     (status === undefined || statusOf(record) === status) &&
     viewer.canList(entity, id, record) &&
     (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));

@@ -9,7 +9,7 @@ import {
   type ModulePackage,
   readSavedModules,
 } from "@touchmark/client/native";
-import { assert, bytesToHex, equalBytes, must } from "@touchmark/core";
+import { assert, bytesToHex, equalBytes, must, propertiesOf } from "@touchmark/core";
 import { ACCEPTED_MODULES } from "@touchmark/core/internal/launcher";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import type { CustomModules } from "@touchmark/node/runtime/ledger";
@@ -85,9 +85,9 @@ export function loadedDigests(): string {
     .join();
 }
 
-export const MODULES_WORKER_KEY = "touchmark-modules";
+const MODULES_WORKER_KEY = "touchmark-modules";
 
-export interface ModulesWorkerData {
+interface ModulesWorkerData {
   readonly modules: readonly ModulePackage[];
   /** The URL of the thread's own code. */
   readonly entry: string;
@@ -99,6 +99,18 @@ export function firstFileOf(url: URL): URL {
   if (modules.length === 0) return url;
   setEnvironmentData(MODULES_WORKER_KEY, { modules, entry: url.href } satisfies ModulesWorkerData);
   return new URL("./modules-worker.ts", import.meta.url);
+}
+
+function isModulesWorkerData(data: unknown): data is ModulesWorkerData {
+  const { modules, entry } = propertiesOf(data);
+  return Array.isArray(modules) && typeof entry === "string";
+}
+
+/** The data that `firstFileOf` set for this thread. */
+export function modulesWorkerData(): ModulesWorkerData {
+  const data: unknown = getEnvironmentData(MODULES_WORKER_KEY);
+  assert(isModulesWorkerData(data), "the thread was started without its custom modules");
+  return data;
 }
 
 export const CUSTOM_MODULES: CustomModules = {

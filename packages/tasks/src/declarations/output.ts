@@ -167,7 +167,9 @@ export function jsonOf<T>(
   return Object.fromEntries(outputsIn(outputs, "json").map((it) => [it.name, it.json(data, format)]));
 }
 
-export function schemaOf<T>(outputs: Outputs<T>, title: string, format: FormatSchemas): JsonSchema {
+type ObjectSchema = JsonSchema & { readonly properties: JsonSchema; readonly required: readonly string[] };
+
+export function schemaOf<T>(outputs: Outputs<T>, title: string, format: FormatSchemas): ObjectSchema {
   const all = outputsIn(outputs, "json");
   const properties = all.map((it) => [it.name, it.schema(title + pascalCase(it.name), format)]);
   const required = all.filter((it) => it.isRequired).map((it) => it.name);

@@ -2,7 +2,7 @@
 import type { Suggestion } from "@touchmark/client";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain } from "../runtime/domain.ts";
-import type { Fields, Input, Values } from "../runtime/field.ts";
+import type { Field, Fields, Input, Values } from "../runtime/field.ts";
 import { type Entries, TaskInput } from "../runtime/input.ts";
 import type { AnyTask } from "../runtime/task-runner.ts";
 import type { Outputs } from "./output.ts";
@@ -44,12 +44,14 @@ export interface Read<F, Data> extends AnyRead<Data> {
   (client: TaskClient, input: Input<F>): Promise<Data>;
 }
 
+type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown>;
+
 const reads = new WeakSet<object>();
 
 export function read<const F extends Fields, Data>(declaration: Declaration<F, Data>): Read<F, Data>;
-export function read({ load, output, isProven: proven, ...described }: Declaration<Fields, unknown>): object {
+export function read({ load, output, isProven: proven, ...described }: Untyped): object {
   const run = async (client: TaskClient, source: { readonly given: object; readonly entries?: Entries }) =>
-    await load(client, Object(await new TaskInput(client, described.input, source).all()));
+    await load(client, await new TaskInput(client, described.input, source).all());
   const isProven = typeof proven === "boolean" ? () => proven : proven;
   const out = new OutputKinds<unknown>();
   const properties: AnyRead = {

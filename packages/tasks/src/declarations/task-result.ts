@@ -37,9 +37,9 @@ function recordOutput(declared: AnyTask): Outputs {
   return { [name]: out.text(name, (it) => recordIdOf(declared, it.input)) };
 }
 
-export function outputsOf(declared: AnyTask): Outputs {
+export function outputsOf(declared: AnyTask & Pick<ReturnType<typeof declarationOf>, "output">): Outputs {
   // A command can pass a copy of a task under another name, which `declarationOf` does not know.
-  const { output }: ReturnType<typeof declarationOf> = Object(declared);
+  const { output } = declared;
   return { ...recordOutput(declared), ...output?.(new OutputKinds(true)) };
 }
 

@@ -1,7 +1,7 @@
 /** The ledger's numbers, as people read them. */
 
 import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
-import { toId } from "@touchmark/core";
+import { propertiesOf, toId } from "@touchmark/core";
 import { designVersions, jobs, unitOfVersion } from "@touchmark/state";
 import { namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -24,5 +24,5 @@ export async function readUnitsOf(client: TaskClient, idText: string, code?: str
     return { currency: version.currency, unit: unitOfVersion(version) };
   }
   const record = await readRecordDetails(client, idText);
-  return record?.shape.kind === "tuple" ? unitsOf(record.shape.fields, Object(record.json), {}) : {};
+  return record?.shape.kind === "tuple" ? unitsOf(record.shape.fields, propertiesOf(record.json), {}) : {};
 }

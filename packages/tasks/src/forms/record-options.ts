@@ -19,11 +19,12 @@ import {
   quantityText,
   shortIdText,
 } from "@touchmark/client/text";
-import { type IdKind, idToText, must, toId } from "@touchmark/core";
+import { type IdKind, idToText, must, propertiesOf, toId } from "@touchmark/core";
 import {
   designs,
   designVersions,
   hasRole,
+  isRecordOf,
   type Lot,
   lots,
   participants,
@@ -78,15 +79,17 @@ function optionOf({ id, name, title, status, createdAt }: Row, facts: readonly s
 
 /** What is left of a lot, and the money and other party of a record. A rival can copy a title, but not its owner's name. */
 async function factsOf(client: TaskClient, kind: string, record: unknown): Promise<readonly string[]> {
-  const { terms, part, design: designId } = Object(record);
+  const own = propertiesOf(record);
+  const { terms, design: designId } = own;
   const design =
     designId instanceof Uint8Array
       ? await client.get(designs, toId("dsgn", designId)).catch(ignoreDenial)
       : undefined;
-  const fields: Readonly<Record<string, unknown>> = { owner: design?.owner, ...terms, ...Object(record) };
+  const fields: Readonly<Record<string, unknown>> = { owner: design?.owner, ...propertiesOf(terms), ...own };
   const { left, unit } = fields;
   const { isMe } = await viewerOf(client);
   const deal = dealOf(kind, fields, isMe, await client.businessTime());
+  const part = isRecordOf(designVersions, kind, record) ? record.part : undefined;
   return [
     part?.name || undefined,
     typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
@@ -95,10 +98,10 @@ async function factsOf(client: TaskClient, kind: string, record: unknown): Promi
 }
 
 /** A lot with the stock of its whole batch, which is absent if the node lists only some of it. */
-async function asWholeBatch(client: TaskClient, id: Uint8Array, lot: unknown): Promise<unknown> {
+async function asWholeBatch(client: TaskClient, id: Uint8Array, lot: object): Promise<unknown> {
   const batch = await readWholeBatch(client, await client.me(), toId("lot", id));
   const left = batch?.isComplete ? totalsOf(batch.stock.map((it) => it.record)).left : undefined;
-  return { ...Object(lot), left };
+  return { ...lot, left };
 }
 
 async function goodsWithNumber(client: TaskClient, text: string) {
@@ -184,7 +187,9 @@ export async function recordOptions(
     const record = id && (await client.get(entity, id));
     if (!id || !record || !(await fits(record, viewer, id))) return undefined;
     const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
-    return { ...row, name, key: id, proven: record };
+    // Other fields can have only the public part of a lot.
+    const lot = takesBatchNumber && isRecordOf(lots, entity.idKind, record) ? record : undefined;
+    return { ...row, name, key: id, proven: record, lot };
   };
 
   let fitting: readonly NonNullable<Awaited<ReturnType<typeof offer>>>[] = [];
@@ -201,8 +206,8 @@ export async function recordOptions(
   );
   const steps = new Map<string, string | undefined>();
   if (takesBatchNumber) {
-    for (const row of fitting) {
-      steps.set(row.id, await describeSteps(client, toId("lot", row.key), Object(row.proven)));
+    for (const { id, key, lot } of fitting) {
+      steps.set(id, lot && (await describeSteps(client, toId("lot", key), lot)));
     }
   }
 
@@ -213,7 +218,7 @@ export async function recordOptions(
     const isByNumber =
       hasNamesakes &&
       takesBatchNumber &&
-      areInterchangeable(namesakes.map(({ proven }) => Object(proven))) &&
+      areInterchangeable(namesakes.flatMap(({ lot }) => lot ?? [])) &&
       namesakes.every(({ id }) => steps.get(id) === steps.get(row.id));
     if (isByNumber && row !== namesakes[0]) return [];
 

@@ -10,7 +10,7 @@ import { readPackingList } from "../shared/purchasing/packing-list.ts";
 import { readableLines, totalsOf } from "../shared/purchasing/purchase-lines.ts";
 import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
-import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";
+import { idsIn, itemGoods, type OpNamed, scopeOf, unitOf } from "./scope.ts";
 import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
 import { declaredTitle, operationTitle } from "./titles.ts";
 import { acceptedItems, allWarnings, expiryWarnings } from "./warnings.ts";
@@ -26,8 +26,25 @@ interface DescribeOptions extends FieldOptions {
   readonly checksMarks?: boolean;
 }
 
+type FieldsInBraces<Title> = Title extends `${string}{${infer Name}}${infer Rest}`
+  ? Name | FieldsInBraces<Rest>
+  : never;
+
+/** A title compiles only if each name in braces is a field of its operation. */
+function checkedTitles<const Titles extends Readonly<Record<string, string>>>(
+  titles: Titles & {
+    readonly [Kind in keyof Titles]: Kind extends Op["kind"]
+      ? FieldsInBraces<Titles[Kind]> extends keyof OpNamed<Kind>
+        ? unknown
+        : never
+      : never;
+  },
+): Readonly<Record<string, string>> {
+  return titles;
+}
+
 /** These replace the operation's title where its fields are known. A field in braces then gets no line. */
-const TITLES_WITH_FIELDS: Readonly<Record<string, string>> = {
+const TITLES_WITH_FIELDS = checkedTitles({
   "batch.reverse": "Reverse {quantity}",
   "credit.issue": "Issue the credit note {reference}",
   "delivery.send": "Despatch {reference} to {partner}",
@@ -51,7 +68,7 @@ const TITLES_WITH_FIELDS: Readonly<Record<string, string>> = {
   "shipment.adjust": "Return or correct the goods of {shipment}",
   "shipment.despatch": "Despatch {reference} to {receiver}",
   "shipment.receive": "Receive {shipment}",
-} satisfies Partial<Record<Op["kind"], string>>;
+});
 
 /** Without this field, the operation removes something or gives it away. */
 const DECISIVE_FIELDS: Readonly<Record<string, string>> = {
@@ -60,7 +77,7 @@ const DECISIVE_FIELDS: Readonly<Record<string, string>> = {
   "file.setFee": "fee",
   "purchase.propose": "change",
   "unit.offer": "price",
-} satisfies Partial<Record<Op["kind"], string>>;
+} satisfies { readonly [Kind in Op["kind"]]?: keyof OpNamed<Kind> };
 
 const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
 const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
@@ -127,9 +144,9 @@ const SCAN_VERBS: Readonly<Record<ProofPurpose["kind"], string>> = {
 
 /** The challenge and the chip's response mean nothing to a person. */
 async function describeScan(subjects: Subjects, { seal, purpose }: Extract<Op, { kind: "seal.prove" }>) {
-  const unit = (await subjects.record("seal", seal))?.["unit"];
+  const unit = (await subjects.record("seal", seal))?.unit;
   const name =
-    unit instanceof Uint8Array
+    unit !== undefined
       ? `the seal of ${await subjects.name("unit", unit)}`
       : await subjects.name("seal", seal);
   return { title: printable(`${SCAN_VERBS[purpose.kind]} ${name}`), lines: [], warnings: [], quantities: [] };
@@ -141,8 +158,9 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
   const writer = new FieldWriter(subjects, options);
   const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
   const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
+  const values: Readonly<Record<string, unknown>> = op;
   const decisive = DECISIVE_FIELDS[op.kind];
-  if (decisive !== undefined && Object(op)[decisive] === undefined) {
+  if (decisive !== undefined && values[decisive] === undefined) {
     lines.push({ name: decisive, label: decisive, value: "none" });
   }
 
@@ -151,7 +169,7 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
     const at = lines.findIndex((it) => it.name === name);
     const [line] = at < 0 ? [] : lines.splice(at, 1);
     const value = line?.value ?? "";
-    return typeof Object(op)[name] === "string" ? quoted(value) : value;
+    return typeof values[name] === "string" ? quoted(value) : value;
   });
 
   const findWarnings = options.checksMarks ? allWarnings : expiryWarnings;

@@ -10,17 +10,8 @@ import {
   shownField,
   shownKind,
 } from "@touchmark/client/text";
-import {
-  Amount,
-  bytesToHex,
-  Duration,
-  digestSchema,
-  Nanos,
-  Quantity,
-  type Shape,
-  toId,
-} from "@touchmark/core";
-import { designVersions, LOGGER_DECIMALS, unitPrice } from "@touchmark/state";
+import { Amount, bytesToHex, Duration, digestSchema, Nanos, Quantity, type Shape } from "@touchmark/core";
+import { designVersions, LOGGER_DECIMALS, type UnitPrice, unitPrice } from "@touchmark/state";
 import { fieldLabel } from "../records/field-labels.ts";
 import { operationName } from "../records/record-names.ts";
 import { formatDeadline, type SummaryLine } from "../runtime/summary.ts";
@@ -183,7 +174,7 @@ export class FieldWriter {
       return items.join(", ");
     }
 
-    if (shape === unitPrice.shape) return await this.unitPrice(value, scope);
+    if (isUnitPrice(shape, value)) return await this.unitPrice(value, scope);
     const inner = scopeOf(shape, value, scope);
     if (inner !== undefined) return await this.object(name, shape, inner, isInline);
 
@@ -243,10 +234,10 @@ export class FieldWriter {
   /** The unit of measure that the design of the nearest unit gives to this characteristic. */
   private async characteristicUnit(scope: Scope, code: unknown) {
     const { subjects } = this;
-    const version = (await nearestRecord(subjects, scope, "unit"))?.["version"];
-    if (!(version instanceof Uint8Array)) return undefined;
+    const version = (await nearestRecord(subjects, scope, "unit"))?.version;
+    if (version === undefined) return undefined;
 
-    const design = await unlessUnreadable(subjects.client.get(designVersions, toId("vers", version)));
+    const design = await unlessUnreadable(subjects.client.get(designVersions, version));
     return design?.characteristics.find((it) => it.code === code)?.unit;
   }
 
@@ -262,9 +253,9 @@ export class FieldWriter {
     return formatMoney(value, await this.currency(scope));
   }
 
-  private async unitPrice(value: unknown, scope: Scope): Promise<string> {
+  private async unitPrice(price: UnitPrice, scope: Scope): Promise<string> {
     const unit = (await unitOf(this.subjects, scope)) ?? "pcs";
-    return describePrice(Object(value), await this.currency(scope), unit);
+    return describePrice(price, await this.currency(scope), unit);
   }
 
   private async vat(scope: Scope): Promise<string> {
@@ -275,13 +266,17 @@ export class FieldWriter {
     const order = amended ? await nearestRecord(this.subjects, root, "ordr") : undefined;
     // Only the order shows whether it adds tax to its prices.
     if (amended && order === undefined) return "";
-    return NET_OPERATIONS.test(kind) || Object(order?.["terms"]).charges ? " excl. VAT" : ` ${WITH_VAT}`;
+    return NET_OPERATIONS.test(kind) || order?.terms.charges ? " excl. VAT" : ` ${WITH_VAT}`;
   }
 }
 
 /** A scope (L-8) stores its spending limits as plain integers. */
 function isMoney(name: string, shape: Shape): boolean {
   return name === "left" || (shape.kind === "list" ? shape.of : shape) === Amount.schema.shape;
+}
+
+function isUnitPrice(shape: Shape, value: unknown): value is UnitPrice {
+  return shape === unitPrice.shape && value !== undefined;
 }
 
 function isObjectList(name: string, item: Shape): boolean {

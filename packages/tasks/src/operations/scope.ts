@@ -1,7 +1,20 @@
 /** Finds the goods, the unit and the currency that a number in an operation refers to. */
 
-import type { FieldShapes, Shape } from "@touchmark/core";
-import { type Goods, quoted, type Subjects, type Values } from "./subjects.ts";
+import { type FieldShapes, propertiesOf, type Shape } from "@touchmark/core";
+import type { Op, ShipmentItem } from "@touchmark/state";
+import type { Records, TypedKind } from "./record-facts.ts";
+import { type Goods, quoted, type Subjects } from "./subjects.ts";
+
+export type OpNamed<Kind> = Extract<Op, { readonly kind: Kind }>;
+type Values = Readonly<Record<string, unknown>>;
+
+// The functions below read any operation by its shape, so these names are checked against operations that have them.
+const AGREEMENT = "agreement" satisfies keyof OpNamed<"order.place" | "offer.publish" | "rfq.publish">;
+const CURRENCY = "currency" satisfies keyof OpNamed<"order.place">[typeof AGREEMENT];
+const SUBSTITUTES = "substitutes" satisfies keyof Extract<
+  OpNamed<"part.setBill">["lines"][number]["item"],
+  { readonly version: unknown }
+>;
 
 /** An operation, or an object inside one. */
 export interface Scope {
@@ -23,7 +36,7 @@ export function scopeOf(shape: Shape | undefined, value: unknown, outer?: Scope)
   if (shape === undefined || value === undefined) return undefined;
 
   const inner = required(shape);
-  const values: Values = Object(value);
+  const values = propertiesOf(value);
   if (inner.kind === "tuple") return { shapes: inner.fields, values, outer };
   const shapes = inner.kind === "variant" ? inner.kinds[`${values["kind"]}`] : undefined;
   return shapes && { shapes, values, outer };
@@ -57,22 +70,22 @@ function findId(scope: Scope, kinds: readonly string[]): readonly [string, Uint8
 }
 
 /** The nearest record of this kind that the operation names. */
-export async function nearestRecord(
+export async function nearestRecord<Kind extends TypedKind>(
   subjects: Subjects,
   scope: Scope | undefined,
-  kind: string,
-): Promise<Values | undefined> {
+  kind: Kind,
+): Promise<Records[Kind] | undefined> {
   if (scope === undefined) return undefined;
-  const found = findId(scope, [kind]);
-  return await (found ? subjects.record(...found) : nearestRecord(subjects, scope.outer, kind));
+  const [, id] = findId(scope, [kind]) ?? [];
+  return await (id ? subjects.record(kind, id) : nearestRecord(subjects, scope.outer, kind));
 }
 
 /** The goods of a shipment's item. */
-export async function itemGoods(subjects: Subjects, { goods, version, unit }: Values): Promise<Goods> {
-  const { kind, id } = Object(goods);
-  const part = version instanceof Uint8Array ? await subjects.name("vers", version) : undefined;
+export async function itemGoods(subjects: Subjects, { goods, version, unit }: ShipmentItem): Promise<Goods> {
+  const { kind, id } = goods;
+  const part = version && (await subjects.name("vers", version));
   const name = kind === "unit" ? `${part}, serial ${await subjects.name(kind, id)}` : part;
-  return { name: name ?? (await subjects.name(kind, id)), unit: `${unit}` };
+  return { name: name ?? (await subjects.name(kind, id)), unit };
 }
 
 /** The goods that the object itself names, and the fields that name them. */
@@ -90,13 +103,13 @@ export async function goodsOf(
   }
 
   if (typeof item === "number") {
-    const sent = Object((await nearestRecord(subjects, scope, "ship"))?.["items"])[item];
+    const sent = (await nearestRecord(subjects, scope, "ship"))?.items[item];
     const goods = sent ? await itemGoods(subjects, sent) : { name: `item ${item + 1}`, unit: undefined };
     return { ...goods, fields: ["item"] };
   }
 
   if (typeof line === "number" && unit === undefined) {
-    const ordered = Object((await nearestRecord(subjects, scope, "pord"))?.["lines"])[line];
+    const ordered = (await nearestRecord(subjects, scope, "pord"))?.lines[line];
     const unknown = { name: `line ${line + 1}`, unit: undefined };
     return { ...(ordered ? await subjects.goods("vers", ordered.version) : unknown), fields: ["line"] };
   }
@@ -104,12 +117,12 @@ export async function goodsOf(
   // A line of a bill.
   const inner = scopeOf(scope.shapes["item"], item);
   const goods = inner && (await goodsOf(subjects, inner));
-  if (goods === undefined) return undefined;
+  if (inner === undefined || goods === undefined) return undefined;
 
   const names = [goods.name];
-  for (const substitute of Object(item).substitutes ?? []) {
-    names.push(await subjects.name("vers", substitute));
-  }
+  const shape = inner.shapes[SUBSTITUTES];
+  const substitutes = shape ? idsIn(shape, inner.values[SUBSTITUTES]) : [];
+  for (const [kind, id] of substitutes) names.push(await subjects.name(kind, id));
   return { name: names.join(" or "), unit: goods.unit, fields: ["item"] };
 }
 
@@ -129,7 +142,7 @@ export async function currencyOf(subjects: Subjects, scope: Scope): Promise<stri
   const chain: Scope[] = [];
   for (let it: Scope | undefined = scope; it !== undefined; it = it.outer) chain.push(it);
   const stated = chain
-    .map(({ values }) => values["currency"] ?? Object(values["agreement"]).currency)
+    .map(({ values }) => values[CURRENCY] ?? propertiesOf(values[AGREEMENT])[CURRENCY])
     .find((it) => typeof it === "string");
   // The outermost record wins: a price is in the currency of its purchase order, and not in that of its part.
   const found = chain.map((it) => findId(it, MONEY_KINDS)).findLast((it) => it !== undefined);

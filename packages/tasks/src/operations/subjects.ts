@@ -2,28 +2,33 @@
 
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { entityOfKind, partLabel, printable, shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, toDigest, toId } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, type IdKind, toDigest, toId } from "@touchmark/core";
 import {
   BATCH_CLASS,
   batches,
+  CERTIFIED_ID_KINDS,
   designVersions,
+  type Keyspace,
   lots,
   type Op,
-  publicLots,
-  publicSeals,
-  publicUnits,
   receiptCharges,
   shipmentPrices,
-  unitOfVersion,
 } from "@touchmark/state";
 import { ownerOf } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { currencyOfRecord } from "../runtime/input.ts";
 import { PartnerList } from "../shared/files/partner-list.ts";
-
-export type Values = Readonly<Record<string, unknown>>;
+import {
+  factsByName,
+  isTypedKind,
+  KEYSPACES,
+  PARTY_WORDS,
+  type RecordFacts,
+  type Records,
+  type TypedKind,
+  typedFacts,
+} from "./record-facts.ts";
 
 /** A part, a material or a lot. */
 export interface Goods {
@@ -34,19 +39,6 @@ export interface Goods {
 
 /** Its parties and its name identify a record of these kinds. Any other name is followed by the short id. */
 const NUMBERED_KINDS = ["pord", "ship", "crdn", "unit", "mach", "stnd"];
-
-/** The word before a party, by the record's field. */
-const PARTY_WORDS = {
-  supplier: "from",
-  sender: "from",
-  creditor: "from",
-  bidder: "from",
-  receiver: "to",
-  buyer: "for",
-  payee: "for",
-  grantee: "for",
-  maker: "by",
-};
 
 /** An operation can name a record that is private or does not exist, and an approver must still be able to reject it. */
 export function unlessUnreadable<T>(reading: Promise<T>): Promise<T | undefined> {
@@ -65,7 +57,7 @@ export function withBatch(name: string, number: string | undefined): string {
 export class Subjects {
   readonly client: TaskClient;
   private readonly ops: readonly Op[];
-  private readonly records = new Map<string, Promise<Values | undefined>>();
+  private readonly records = new Map<string, Promise<unknown>>();
   private readonly names = new Map<string, Promise<string>>();
   private partners: Promise<PartnerList | undefined> | undefined;
 
@@ -74,10 +66,11 @@ export class Subjects {
     this.ops = ops;
   }
 
-  record(kind: string, id: Uint8Array): Promise<Values | undefined> {
+  record<Kind extends TypedKind>(kind: Kind, id: Uint8Array): Promise<Records[Kind] | undefined>;
+  record(kind: string, id: Uint8Array): Promise<unknown>;
+  record(kind: string, id: Uint8Array): Promise<unknown> {
     const key = `${kind} ${bytesToKey(id)}`;
-    const record =
-      this.records.get(key) ?? unlessUnreadable(this.read(kind, id)).then((it) => it && Object(it));
+    const record = this.records.get(key) ?? unlessUnreadable(this.read(kind, id));
     this.records.set(key, record);
     return record;
   }
@@ -96,7 +89,8 @@ export class Subjects {
     const short = new RegExp(`\\b${shortId(kind, toId(kind, id))}\\b`, "g");
     if (!short.test(text)) return text;
     const record = (kind === "lot" ? await this.stock(id) : undefined) ?? (await this.record(kind, id));
-    const own = record && (await unlessUnreadable(recordName(this.client, kind, id, record)));
+    if (record === undefined) return text;
+    const own = await unlessUnreadable(recordName(this.client, kind, id, record));
     if (own === undefined || `${label} ${text}`.includes(own)) return text;
     const name = printable(await this.name(kind, id));
     return text.replace(short, () => name);
@@ -119,12 +113,8 @@ export class Subjects {
 
   /** The unit of the quantities that refer to the record. */
   async unit(kind: string, id: Uint8Array): Promise<string | undefined> {
-    const record = await this.record(kind, id);
-    if (record === undefined) return undefined;
-    if (kind === "vers") return unitOfVersion(Object(record));
-    const { unit, version }: Values = { ...record, ...Object(record["terms"] ?? record["agreement"]) };
-    if (typeof unit === "string") return unit;
-    return version instanceof Uint8Array ? await this.unit("vers", version) : undefined;
+    const { unit, version } = await this.facts(kind, id);
+    return unit ?? (version && (await this.unit("vers", version)));
   }
 
   /** The currency of the amounts that refer to the record. */
@@ -135,24 +125,30 @@ export class Subjects {
       const charge = await unlessUnreadable(client.get(receiptCharges, toId(kind, id)));
       return (charge ?? (await unlessUnreadable(client.get(shipmentPrices, toId(kind, id)))))?.currency;
     }
-    const record = kind === "lot" ? await this.stock(id) : await this.record(kind, id);
-    const { rfq, version }: Values = Object(record);
-    const [linkKind, link] = rfq ? ["rfq", rfq] : ["vers", version];
-    const own = record && currencyOfRecord(record);
-    return own ?? (link instanceof Uint8Array ? await this.currency(linkKind, link) : undefined);
+    if (kind === "lot") {
+      const version = (await this.stock(id))?.version;
+      return version && (await this.currency("vers", version));
+    }
+    const { currency, rfq } = await this.facts(kind, id);
+    return currency ?? (rfq && (await this.currency("rfq", rfq)));
+  }
+
+  /** A record that cannot be read has no facts. */
+  private async facts(kind: string, id: Uint8Array): Promise<RecordFacts> {
+    if (!isTypedKind(kind)) return factsByName(await this.record(kind, id));
+    const record = await this.record(kind, id);
+    return record === undefined ? {} : typedFacts(kind, record);
   }
 
   private stock(id: Uint8Array) {
     return unlessUnreadable(this.client.get(lots, toId("lot", id)));
   }
 
-  /** Prefers the public part of a record, which a node cannot deny to an honest caller. */
   private async read(kind: string, id: Uint8Array): Promise<unknown> {
-    if (kind === "lot") return await this.client.get(publicLots, toId(kind, id));
-    if (kind === "unit") return await this.client.get(publicUnits, toId(kind, id));
-    if (kind === "seal") return await this.client.get(publicSeals, toId(kind, id));
-    const entity = entityOfKind(kind);
-    return entity && (await this.client.get(entity, toId(kind, id)));
+    const space: Keyspace<Id<IdKind>, unknown> | undefined = isTypedKind(kind)
+      ? KEYSPACES[kind]
+      : entityOfKind(kind);
+    return space && (await this.client.get(space, toId(kind, id)));
   }
 
   private async readName(kind: string, id: Uint8Array): Promise<string | undefined> {
@@ -162,13 +158,15 @@ export class Subjects {
     const record = await this.record(kind, id);
     if (record === undefined) return undefined;
     const short = shortId(kind, toId(kind, id));
-    if (kind === "vers" && record["part"] !== undefined) return await this.partName(toId(kind, id));
-    if (kind === "cert") return `${await this.certificateName(record)} (${short})`;
+    const part = kind === "vers" ? (await this.record(kind, id))?.part : undefined;
+    if (part !== undefined) return await this.partName(toId("vers", id));
+    const certificate = kind === "cert" ? await this.record(kind, id) : undefined;
+    if (certificate !== undefined) return `${await this.certificateName(certificate)} (${short})`;
 
     const name = await unlessUnreadable(recordName(client, kind, id, record));
     let own = short;
     if (name !== undefined) own = NUMBERED_KINDS.includes(kind) ? quoted(name) : `${name} (${short})`;
-    return [own, ...(await this.parties(record))].join(" ");
+    return [own, ...(await this.parties(await this.facts(kind, id)))].join(" ");
   }
 
   /** A node can suggest another company's part with the same number, so that company is named. */
@@ -183,29 +181,23 @@ export class Subjects {
     const stock = await this.stock(id);
     const batch = await this.client.get(batches, stock?.batch ?? id);
     if (batch?.number) return withBatch(await this.name("vers", batch.version), batch.number);
-    const material = (await this.record("lot", id))?.["class"];
+    const material = (await this.record("lot", id))?.class;
     const names = [batch && (await this.name("vers", batch.version)), material !== BATCH_CLASS && material];
     const name = names.filter(Boolean).join(", ");
     return name ? `${name} (${shortId("lot", id)})` : undefined;
   }
 
-  private async certificateName({ standard, subject }: Values): Promise<string> {
-    const { kind, id } = Object(subject);
-    let idKind = kind;
-    if (kind === "version") idKind = "vers";
-    if (kind === "machine") idKind = "mach";
-    return `${await this.name("stnd", Object(standard))} certificate for ${await this.name(idKind, id)}`;
+  private async certificateName({ standard, subject }: Records["cert"]): Promise<string> {
+    const standardName = await this.name("stnd", standard);
+    return `${standardName} certificate for ${await this.name(CERTIFIED_ID_KINDS[subject.kind], subject.id)}`;
   }
 
-  private async parties(record: Values): Promise<readonly string[]> {
-    // A hold names its payee under `owner`.
-    const fields: Values = { ...record, ...Object(record["terms"]), payee: Object(record["owner"]).payee };
-    const { outsideSupplier } = fields;
-    const parties =
-      outsideSupplier instanceof Uint8Array ? [`from ${await this.partner(outsideSupplier)}`] : [];
-    for (const [field, word] of Object.entries(PARTY_WORDS)) {
-      const party = fields[field];
-      if (party instanceof Uint8Array && !(await this.isMe(party))) {
+  private async parties(facts: RecordFacts): Promise<readonly string[]> {
+    const { outsideSupplier } = facts;
+    const parties = outsideSupplier ? [`from ${await this.partner(outsideSupplier)}`] : [];
+    for (const [role, word] of PARTY_WORDS) {
+      const party = facts[role];
+      if (party !== undefined && !(await this.isMe(party))) {
         parties.push(`${word} ${await this.name("acct", party)}`);
       }
     }

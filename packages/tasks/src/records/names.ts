@@ -10,14 +10,24 @@ import {
   parseGtinReference,
   shortId,
 } from "@touchmark/client/text";
-import { fromBech32m, type Id, type IdKind, idFromText, isRejection, toId } from "@touchmark/core";
+import {
+  fromBech32m,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+  propertiesOf,
+  toId,
+} from "@touchmark/core";
 import {
   batches,
   designs,
   designVersions,
   type Entity,
+  isRecordOf,
   lots,
   nameKey,
+  orders,
   participantNames,
   participants,
   receivables,
@@ -235,13 +245,15 @@ async function listChoices<Kind extends IdKind, V>(
 ): Promise<string> {
   const lines: string[] = [];
   for (const { id, record } of choices.slice(0, CHOICES_SHOWN_MAX)) {
-    const fields: Readonly<Record<string, unknown>> = Object(record);
+    const fields = propertiesOf(record);
     const parts = [shortId(kindOf(entity), id)];
     if (typeof fields["status"] === "string") parts.push(fields["status"]);
     const { left, unit } = fields;
     if (typeof left === "number" && typeof unit === "string") parts.push(formatQuantity(left, unit));
+    const terms = isRecordOf(orders, entity.idKind, record) ? record.terms : undefined;
+    const parties: typeof fields = terms ? { ...fields, buyer: terms.buyer, maker: terms.maker } : fields;
     for (const field of PARTY_FIELDS) {
-      const party: unknown = fields[field] ?? (entity.idKind === "ordr" && Object(fields["terms"])[field]);
+      const party = parties[field];
       if (party instanceof Uint8Array) {
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
       }

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
-import { assert, equalBytes, type Id } from "@touchmark/core";
+import { assert, equalBytes, type Id, propertiesOf } from "@touchmark/core";
 import type { TaskClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
@@ -14,7 +14,7 @@ type Untyped = Readonly<Record<string, unknown>>;
 
 /** A record's field can wrap the id, for example to note that a lot was named by its batch number. */
 export function unwrapId(value: unknown): unknown {
-  const { id = value }: Untyped = Object(value);
+  const { id = value } = propertiesOf(value);
   return id;
 }
 
@@ -42,7 +42,7 @@ export function applies(fields: Fields, name: string, entries: Entries): boolean
 }
 
 export function currencyOfRecord(record: unknown): string | undefined {
-  const { currency, terms, agreement }: Untyped = Object(record);
+  const { currency, terms, agreement } = propertiesOf(record);
   if (typeof currency === "string") return currency;
   return terms || agreement ? currencyOfRecord(terms ?? agreement) : undefined;
 }

@@ -1,6 +1,7 @@
 /** What user interfaces know about a task, and how its steps run. */
 import type { InboxAction } from "@touchmark/api";
 import { InputError, inputErrorFrom, type Suggestion, TransactionError } from "@touchmark/client";
+import { propertiesOf } from "@touchmark/core";
 import { type Op, Refusal, type Role } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
@@ -113,7 +114,7 @@ async function statusAdvice(
   const id = field && values[field.name];
   if (field === undefined || !(id instanceof Uint8Array)) return undefined;
   const { entity } = field.control;
-  const { status }: Readonly<Record<string, unknown>> = Object(await client.get(entity, id));
+  const { status } = propertiesOf(await client.get(entity, id));
   return typeof status === "string"
     ? `The ${nounOf(entity)} ${shortIdText(keyText(entity, id))} is ${status}.`
     : undefined;

@@ -9,8 +9,7 @@ import {
   projectionKeyOf,
   shapeOfEntry,
 } from "@touchmark/client/text";
-import type { Json, Shape } from "@touchmark/core";
-import { fromJson, isRejection } from "@touchmark/core";
+import { fromJson, isRejection, type Json, propertiesOf, type Shape } from "@touchmark/core";
 import { type ShownState, shownState } from "../declarations/state-rule.ts";
 import { findStateRule } from "../domains.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -79,7 +78,7 @@ export async function readStateOfDetails(
 /** The record's shape without its status, digests, keys, counters and empty lists. */
 export function keyFieldsOf({ shape, json }: RecordDetails): Shape {
   if (shape.kind !== "tuple") return shape;
-  const values: Readonly<Record<string, unknown>> = Object(json);
+  const values = propertiesOf(json);
   const fields = Object.entries(shape.fields).filter(([name, field]) => {
     const isBinary = (field.kind === "optional" ? field.of : field).kind === "binary";
     const value = values[name];

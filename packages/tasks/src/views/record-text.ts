@@ -2,7 +2,7 @@
 
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, formatQuantity } from "@touchmark/client/text";
-import { toDigest, toId, toJson } from "@touchmark/core";
+import { propertiesOf, toDigest, toId, toJson } from "@touchmark/core";
 import { isCurrencyCode, type Named, publicLots, registry } from "@touchmark/state";
 import { DOMAINS, declared } from "../domains.ts";
 import { participantName } from "../records/names.ts";
@@ -91,7 +91,7 @@ export async function describeEvent(client: TaskClient, event: Named, of: string
   const title = await eventTitle(client, event, of);
   if (title === false) return undefined;
 
-  const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, event));
+  const fields = propertiesOf(toJson(registry.eventSchema, event));
   const parties: string[] = [];
   for (const [name, word] of Object.entries(PARTY_WORDS)) {
     const party = entityOfId(`${fields[name]}`);

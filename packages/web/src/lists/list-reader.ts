@@ -1,5 +1,5 @@
 import { withinRateLimit } from "@touchmark/client";
-import { bytesToHex, type IdKind } from "@touchmark/core";
+import { bytesToHex, type IdKind, propertiesOf } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import type { Me } from "../account/account.ts";
 import { cached } from "../records/cache.ts";
@@ -18,7 +18,8 @@ async function searchSource<Kind extends IdKind, V>(
   { q = "", status: { values }, sort }: Search,
 ): Promise<readonly ListRow<Kind, V>[]> {
   const all = await source.read(client);
-  const rows = all.filter((it) => values.length === 0 || values.includes(Object(it.record).status));
+  const hasStatus = (record: V) => values.some((it) => it === propertiesOf(record)["status"]);
+  const rows = all.filter((it) => values.length === 0 || hasStatus(it.record));
   const isByName = sort === "name" || sort === "name-desc";
   // Each name can need proofs, so the names are read only on demand, and one at a time.
   if (q === "" && !isByName) return rows;

@@ -1,6 +1,6 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, toId, toJson } from "@touchmark/core";
-import { certificateSubject, certificates, channelLink, SINGLETON_KEY } from "@touchmark/state";
+import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { CERTIFIED_ID_KINDS, certificates, channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { recordTitle } from "@touchmark/tasks/internal/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
@@ -56,7 +56,7 @@ function CertifiedSubject({ id }: { readonly id: Id<"cert"> }) {
     subject && (
       <>
         {" "}
-        for <NamedLink id={`${Object(toJson(certificateSubject, subject)).id}`} />
+        for <NamedLink id={idToText(CERTIFIED_ID_KINDS[subject.kind], subject.id)} />
       </>
     )
   );

@@ -1,6 +1,6 @@
 /** The page `/lists/ROUTE`, where the route is an entity's path in the API. */
 import { shortId, unitsOf } from "@touchmark/client/text";
-import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/core";
+import { type Id, type IdKind, idToText, isObject, toJson } from "@touchmark/core";
 import { DOMAINS } from "@touchmark/importer/internal/catalog";
 import { catalog, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks/internal";
@@ -38,8 +38,8 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>, rule: StateRule | undefin
     header: humanize(name),
     wideOnly: true,
     cell({ record }) {
-      const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
-      if (json[name] === undefined) return false;
+      const json = toJson(entity.value, record);
+      if (!isObject(json) || json[name] === undefined) return false;
       return <Value shape={fieldShape} json={json[name]} context={unitsOf(fields, json, {})} />;
     },
   });

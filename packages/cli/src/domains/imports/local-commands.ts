@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { propertiesOf } from "@touchmark/core";
 import { IMPORTERS } from "@touchmark/importer/internal";
 import { performTask } from "@touchmark/tasks";
 import { commands } from "../../session/command.ts";
@@ -16,7 +17,7 @@ export const addCommands = commands(
         }
         const performed = await performTask(cli.client, task, entries, refused ? { skipInvalid: true } : {});
         await printReport(cli, task, performed);
-        const { refusedCsv }: Readonly<Record<string, unknown>> = Object(performed.result);
+        const { refusedCsv } = propertiesOf(performed.result);
         if (refused && typeof refusedCsv === "string") saveOutput(refused, refusedCsv, "--refused");
       },
     }),

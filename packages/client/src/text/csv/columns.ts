@@ -1,5 +1,5 @@
 /** The CSV columns of a schema. They do not depend on the rows, so every page has the same header. */
-import { Nanos, type Shape } from "@touchmark/core";
+import { Nanos, propertiesOf, type Shape } from "@touchmark/core";
 import { exactTimeText } from "../time-text.ts";
 
 export interface CsvColumn {
@@ -11,7 +11,7 @@ export interface CsvColumn {
 }
 
 function fieldAt(json: unknown, path: readonly string[]): unknown {
-  return path.reduce((value, name) => Reflect.get(Object(value), name), json);
+  return path.reduce<unknown>((value, name) => propertiesOf(value)[name], json);
 }
 
 function timeOf(json: unknown): string | undefined {
@@ -19,7 +19,7 @@ function timeOf(json: unknown): string | undefined {
 }
 
 function variantFields(json: unknown): object | undefined {
-  const entries = Object.entries(Object(json)).filter(([name]) => name !== "kind");
+  const entries = Object.entries(propertiesOf(json)).filter(([name]) => name !== "kind");
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 

@@ -2,7 +2,7 @@
 
 import { choiceParameter, type Parameters } from "@touchmark/api";
 import { type CsvColumn, csvColumns, csvLines } from "@touchmark/client/text";
-import type { Shape } from "@touchmark/core";
+import { propertiesOf, type Shape } from "@touchmark/core";
 
 export const CSV_TYPE = "text/csv; charset=utf-8; header=present";
 /** Set to `true` where the JSON form has `isComplete: false`. */
@@ -72,7 +72,7 @@ function nextLink({ route, path, query }: ListRequest, next: string): string {
 }
 
 export function csvReply(item: Shape, json: unknown, request: ListRequest): CsvReply {
-  const page: Readonly<Record<string, unknown>> = Array.isArray(json) ? { items: json } : Object(json);
+  const page: Readonly<Record<string, unknown>> = Array.isArray(json) ? { items: json } : propertiesOf(json);
   const { items, next, isComplete } = page;
   const columns = csvColumns(item);
   const rows = (Array.isArray(items) ? items : []).map((row: unknown) => columns.map((it) => it.read(row)));

@@ -7,7 +7,7 @@
 import { type ChannelGenesis, channelGenesisOf, InputError, requireGenesisFormat } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
-import { binary, fromJson, isRejection, type Json, toJson, tuple } from "@touchmark/core";
+import { binary, fromJson, isRejection, type Json, propertiesOf, toJson, tuple } from "@touchmark/core";
 import { genesisSchema, LEDGER_SECRET_BYTES, type LedgerSecret } from "@touchmark/state";
 import {
   type Envelopes,
@@ -46,7 +46,7 @@ export async function sealInvitation(
 }
 
 export function parseInvitation(json: unknown): ChannelInvitation {
-  requireGenesisFormat(Object(json).genesis);
+  requireGenesisFormat(propertiesOf(json)["genesis"]);
   const file = fromJson(invitationFile, json);
   if (isRejection(file)) throw new InputError(`this is not a channel invitation (${file})`, ASK_AGAIN);
   const genesis = channelGenesisOf(toJson(genesisSchema, file.genesis));

@@ -21,6 +21,7 @@ import {
   isRejection,
   type Json,
   portableHasher,
+  propertiesOf,
   toJson,
   tuple,
   type ValueOf,
@@ -88,7 +89,7 @@ function validatedChainId(genesisJson: Json): string {
 
 /** Parses the file, and validates its genesis. */
 export function parseNetworkFile(json: unknown): NetworkFile {
-  requireGenesisFormat(Object(json).genesis);
+  requireGenesisFormat(propertiesOf(json)["genesis"]);
   const file = fromJson(networkSchema, json);
   if (isRejection(file)) {
     throw new InputError(
