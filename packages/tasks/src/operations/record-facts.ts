@@ -119,11 +119,8 @@ export function typedFacts<Kind extends TypedKind>(kind: Kind, record: Records[K
 /** For any other kind, such as that of a custom module, the names of the fields decide. */
 export function factsByName(record: unknown): RecordFacts {
   const own = propertiesOf(record);
-  const fields: Readonly<Record<string, unknown>> = {
-    ...own,
-    ...propertiesOf(own["terms"]),
-    payee: propertiesOf(own["owner"])["payee"],
-  };
+  const { payee } = propertiesOf(own["owner"]);
+  const fields: typeof own = { payee, ...own, ...propertiesOf(own["terms"]) };
   const roles = ["outsideSupplier", ...PARTY_WORDS.map(([role]) => role)];
   const parties = roles.flatMap((role) => {
     const party = fields[role];

@@ -16,6 +16,7 @@ import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget"
 import {
   accreditations,
   audits,
+  CERTIFIED_ID_KINDS,
   type CertificateSubject,
   certificates,
   designVersions,
@@ -292,10 +293,8 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
       .sort(byTime),
 };
 
-const SUBJECT_KINDS = { version: "vers", kit: "kit", lot: "lot", unit: "unit", machine: "mach" } as const;
-
 function subjectText({ kind, id }: CertificateSubject): string {
-  return idToText(SUBJECT_KINDS[kind], toId(SUBJECT_KINDS[kind], id));
+  return idToText(CERTIFIED_ID_KINDS[kind], toId(CERTIFIED_ID_KINDS[kind], id));
 }
 
 export async function findList(source: DashboardSource, name: DashboardListName): Promise<DashboardList> {

@@ -1,7 +1,14 @@
 import { ignoreDenial } from "@touchmark/client";
 import { formatQuantity } from "@touchmark/client/text";
 import { type Digest, type Id, idToText, toId } from "@touchmark/core";
-import { audits, type Certificate, certificates, fileDigests, programmes } from "@touchmark/state";
+import {
+  audits,
+  CERTIFIED_ID_KINDS,
+  type Certificate,
+  certificates,
+  fileDigests,
+  programmes,
+} from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import { read } from "../../declarations/read.ts";
 import { subjectField } from "../../declarations/read-fields.ts";
@@ -9,10 +16,8 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { CERTIFICATE_BADGES, readCertificateState, VERDICTS } from "./certificate-state.ts";
 import { auditState, certificateState, programmeState } from "./states.ts";
 
-const SUBJECT_KINDS = { version: "vers", kit: "kit", lot: "lot", unit: "unit", machine: "mach" } as const;
-
 function subjectText({ subject }: Certificate): string {
-  const kind = SUBJECT_KINDS[subject.kind];
+  const kind = CERTIFIED_ID_KINDS[subject.kind];
   return idToText(kind, toId(kind, subject.id));
 }
 
