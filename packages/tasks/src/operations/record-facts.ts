@@ -2,10 +2,8 @@
 
 import { type Id, propertiesOf, type ValueOf } from "@touchmark/core";
 import {
-  advances,
   bids,
   certificates,
-  coreDeposits,
   creditNotes,
   designVersions,
   holds,
@@ -20,7 +18,6 @@ import {
   publicSeals,
   publicUnits,
   purchaseOrders,
-  rateCards,
   receivables,
   rfqs,
   shipments,
@@ -30,11 +27,8 @@ import { currencyOfRecord } from "../runtime/input.ts";
 
 /** Prefers the public part of a record, which a node cannot deny to an honest caller. */
 export const KEYSPACES = {
-  advn: advances,
   bid: bids,
-  card: rateCards,
   cert: certificates,
-  core: coreDeposits,
   crdn: creditNotes,
   hold: holds,
   inv: invoices,
@@ -88,11 +82,8 @@ export interface RecordFacts extends Parties {
 
 /** Name each field. If a whole record were returned, a renamed field would still compile. */
 const FACTS: { readonly [Kind in TypedKind]: (record: Records[Kind]) => RecordFacts } = {
-  advn: ({ maker, currency }) => ({ maker, currency }),
   bid: ({ bidder, rfq }) => ({ bidder, rfq }),
-  card: ({ maker, currency }) => ({ maker, currency }),
   cert: () => ({}),
-  core: ({ buyer }) => ({ buyer }),
   crdn: ({ supplier, buyer }) => ({ supplier, buyer }),
   hold: ({ owner, currency }) => ({ payee: owner.kind === "parties" ? owner.payee : undefined, currency }),
   inv: ({ creditor, currency }) => ({ creditor, currency }),
@@ -116,7 +107,7 @@ export function typedFacts<Kind extends TypedKind>(kind: Kind, record: Records[K
   return FACTS[kind](record);
 }
 
-/** For any other kind, such as that of a custom module, the names of the fields decide. */
+/** Shared code cannot import the records of optional domains or custom modules, so the names of their fields decide. */
 export function factsByName(record: unknown): RecordFacts {
   const own = propertiesOf(record);
   const { payee } = propertiesOf(own["owner"]);
