@@ -107,7 +107,7 @@ export function typedFacts<Kind extends TypedKind>(kind: Kind, record: Records[K
   return FACTS[kind](record);
 }
 
-/** Shared code cannot import the records of optional domains or custom modules, so the names of their fields decide. */
+/** For a kind without typed facts, such as that of a custom module, the names of the fields decide. */
 export function factsByName(record: unknown): RecordFacts {
   const own = propertiesOf(record);
   const { payee } = propertiesOf(own["owner"]);

@@ -19,6 +19,7 @@ import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { PartnerList } from "../shared/files/partner-list.ts";
+import { OPTIONAL_FACTS } from "./domains.ts";
 import {
   factsByName,
   isTypedKind,
@@ -135,9 +136,12 @@ export class Subjects {
 
   /** A record that cannot be read has no facts. */
   private async facts(kind: string, id: Uint8Array): Promise<RecordFacts> {
-    if (!isTypedKind(kind)) return factsByName(await this.record(kind, id));
+    if (isTypedKind(kind)) {
+      const typed = await this.record(kind, id);
+      return typed === undefined ? {} : typedFacts(kind, typed);
+    }
     const record = await this.record(kind, id);
-    return record === undefined ? {} : typedFacts(kind, record);
+    return OPTIONAL_FACTS.map((factsOf) => factsOf(kind, record)).find(Boolean) ?? factsByName(record);
   }
 
   private stock(id: Uint8Array) {
