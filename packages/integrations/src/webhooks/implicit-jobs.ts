@@ -11,8 +11,7 @@ export interface JobLookup {
 export async function hiddenIn({ event }: FeedEvent, jobs: JobLookup): Promise<"job" | "event" | undefined> {
   const subject = isEvent(event, "recall.marked", "recall.cleared") ? event.subject : undefined;
   const isMark = subject?.kind === "job";
-  const job = "job" in event ? event.job : undefined;
-  const id = isMark ? subject.id : job;
+  const id = isMark ? subject.id : event["job"];
   if (!(id instanceof Uint8Array && (await jobs.isImplicit(toId("job", id))))) return undefined;
   return isMark ? "event" : "job";
 }
