@@ -1,6 +1,12 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
-import { CERTIFIED_ID_KINDS, certificates, channelLink, SINGLETON_KEY } from "@touchmark/state";
+import {
+  CERTIFIED_ID_KINDS,
+  type CertificateSubject,
+  certificates,
+  channelLink,
+  SINGLETON_KEY,
+} from "@touchmark/state";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { recordTitle } from "@touchmark/tasks/internal/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
@@ -49,6 +55,11 @@ function AccountLink({ account }: { readonly account: Id<"acct"> }) {
   );
 }
 
+function subjectIdText({ kind, id }: CertificateSubject): string {
+  const idKind = CERTIFIED_ID_KINDS[kind];
+  return idToText(idKind, toId(idKind, id));
+}
+
 function CertifiedSubject({ id }: { readonly id: Id<"cert"> }) {
   const load = useCached(`certificate ${idToText("cert", id)}`, (client) => client.get(certificates, id));
   const subject = valueOfLoad(load)?.subject;
@@ -56,7 +67,7 @@ function CertifiedSubject({ id }: { readonly id: Id<"cert"> }) {
     subject && (
       <>
         {" "}
-        for <NamedLink id={idToText(CERTIFIED_ID_KINDS[subject.kind], subject.id)} />
+        for <NamedLink id={subjectIdText(subject)} />
       </>
     )
   );
