@@ -101,6 +101,9 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/report':
+        specifier: workspace:*
+        version: link:../packages/report
       '@touchmark/services':
         specifier: workspace:*
         version: link:../packages/services
@@ -225,6 +228,9 @@ importers:
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../integrations
+      '@touchmark/report':
+        specifier: workspace:*
+        version: link:../report
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
@@ -255,6 +261,9 @@ importers:
       '@touchmark/light':
         specifier: workspace:*
         version: link:../light
+      '@touchmark/report':
+        specifier: workspace:*
+        version: link:../report
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
@@ -582,6 +591,12 @@ importers:
         specifier: 10.4.0
         version: 10.4.0
 
+  packages/report:
+    dependencies:
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/services:
     dependencies:
       '@aws-sdk/credential-provider-node':
@@ -639,6 +654,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/report':
+        specifier: workspace:*
+        version: link:../report
     devDependencies:
       '@informalsystems/quint':
         specifier: 0.35.1

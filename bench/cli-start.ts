@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { existingDevnet, NodeProcesses } from "@touchmark/devnet";
 import { claimPorts } from "../test/support/ports.ts";
 import { type Bench, type Context, type Measured, measureIfWanted } from "./figure.ts";

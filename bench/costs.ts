@@ -1,7 +1,7 @@
 /** The time per quota unit (L-9) of every operation. docs/guide/benchmarks.md describes the method. */
 import { certificateVerifier } from "@touchmark/client/light";
 import { assert, must } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { registry } from "@touchmark/state";
 import type { Sample, Trial } from "../test/support/costs.ts";
 import { type Bench, type Context, type Measured, SKIPPED } from "./figure.ts";

@@ -1,5 +1,5 @@
 import { must, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { measureTogether, type Plan, Subject, type Work } from "./harness.ts";
 import type { Progress } from "./progress.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { assert } from "@touchmark/core";
-import { escapeHtml } from "@touchmark/core/report";
+import { escapeHtml } from "@touchmark/report";
 
 /** The V8 CPU profile format, as written by `touchmark node admin profile` and `node --cpu-prof`. */
 interface Profile {

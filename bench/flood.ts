@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { STREAM_TYPE } from "@touchmark/api";
 import { Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Amount, must } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { Actors, existingDevnet, metricsUrl } from "@touchmark/devnet";
 import { loadRoutes } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";

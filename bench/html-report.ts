@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "@touchmark/core/report";
+import { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "@touchmark/report";
 import { displayed, type Figure, isMet } from "./figure.ts";
 import { type Report, type RunInfo, runsToText } from "./report.ts";
 

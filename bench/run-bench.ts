@@ -1,5 +1,5 @@
 import { assert, must, Prng } from "@touchmark/core";
-import { mean, median } from "@touchmark/core/report";
+import { mean, median } from "@touchmark/report";
 import { type Bench, describeFigures, type Figure, type Measured, namesOf, SKIPPED } from "./figure.ts";
 import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";

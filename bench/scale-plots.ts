@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
-import { linePlot } from "@touchmark/core/report";
+import { linePlot } from "@touchmark/report";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";

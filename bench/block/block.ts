@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import { mean, median } from "@touchmark/core/report";
+import { mean, median } from "@touchmark/report";
 import { FLUSHES_PER_TREE_SAVE, OPS_MAX } from "@touchmark/state";
 import { type Bench, type Context, type FigureKind, type Measured, SKIPPED } from "../figure.ts";
 import { Baselines } from "../net/baselines.ts";

@@ -1,5 +1,5 @@
 import { assert, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { ReplicaCluster, type Step } from "../replica-cluster.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Measures a node's executor thread, as it validates blocks of transfers and of manufacturing orders. */
 
 import { must, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { type Bench, type Context, type FigureKind, type Measured, namesOf, SKIPPED } from "../figure.ts";
 import { SMALL_STATE } from "../state/state.ts";
 import { signatureNanos } from "../verifying.ts";

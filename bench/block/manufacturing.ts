@@ -1,7 +1,7 @@
 /** Validates the blocks of the manufacturing workload. docs/guide/benchmarks.md describes the method. */
 
 import { assert, must } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";

@@ -1,5 +1,5 @@
 import { must, type Prng } from "@touchmark/core";
-import { mean } from "@touchmark/core/report";
+import { mean } from "@touchmark/report";
 import { type Bench, type Context, type FigureKind, type Measured, SKIPPED } from "../figure.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";

@@ -6,7 +6,7 @@
  * host's drift.
  */
 import { must } from "@touchmark/core";
-import { mean, studentT } from "@touchmark/core/report";
+import { mean, studentT } from "@touchmark/report";
 
 /** With two workloads, equal builds then appear to differ in about 1 of 25 comparisons. */
 export const CONFIDENCE_PERCENT = 98;

@@ -1,5 +1,5 @@
 /** The columns that all comparisons of two builds share. */
-import { mean } from "@touchmark/core/report";
+import { mean } from "@touchmark/report";
 import { cellOf } from "../markdown.ts";
 import { assessmentOf, CONFIDENCE_PERCENT, estimate, type Pair } from "./statistics.ts";
 

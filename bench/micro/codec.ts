@@ -1,5 +1,5 @@
 import { assert, bytesToHex, decode, encode, isRejection, must, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { Packr } from "msgpackr";
 import {
   atTurn,

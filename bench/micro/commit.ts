@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { must, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { LevelStore } from "@touchmark/node";
 import type { Write } from "@touchmark/state";
 import type { Bench } from "../figure.ts";

@@ -13,7 +13,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import {
   type Commitment,
   decodeTransaction,

@@ -18,7 +18,7 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { storeKey, TreeCommitment, unitDetails, ZERO_SECRET } from "@touchmark/state";
 import {
   CHAIN,

@@ -5,7 +5,7 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { assert, must, type Prng, secretKeyFromSeed } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { Libp2pTransport, type TransportHandlers } from "@touchmark/node";
 import { createLibp2p } from "libp2p";
 import { type Bench, SKIPPED } from "../figure.ts";

@@ -21,7 +21,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { measureTogether } from "../harness.ts";
 import { Laps, type Tally } from "../laps.ts";

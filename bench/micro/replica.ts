@@ -1,7 +1,7 @@
 import { type Message, Replica } from "@touchmark/consensus";
 import { assert, bytesToKey, must, type Txid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { measureTogether } from "../harness.ts";
 import { Laps, type Tally } from "../laps.ts";

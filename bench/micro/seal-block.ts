@@ -23,7 +23,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {

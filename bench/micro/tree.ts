@@ -11,7 +11,7 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import {
   ChangeList,
   type KeyHash,

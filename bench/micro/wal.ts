@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { WalEntry } from "@touchmark/consensus";
 import { must, Nanos, type Prng, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { Wal } from "@touchmark/node";
 import type { Bench } from "../figure.ts";
 import type { Plan } from "../harness.ts";

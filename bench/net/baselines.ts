@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import type { Context, Measured } from "../figure.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
 import { driverOf } from "./driver.ts";

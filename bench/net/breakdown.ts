@@ -1,6 +1,6 @@
 /** Splits the latency and the cost of a phase into parts, from the nodes' metrics before and after it. */
 import { NODE_STAGES, parseMetrics } from "@touchmark/cli/load";
-import { mean } from "@touchmark/core/report";
+import { mean } from "@touchmark/report";
 import type { Load } from "./load.ts";
 import { threadSecondsOf } from "./node-figures.ts";
 

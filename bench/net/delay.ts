@@ -1,5 +1,5 @@
 import { createConnection, createServer, type Server, type Socket } from "node:net";
-import { quantile } from "@touchmark/core/report";
+import { quantile } from "@touchmark/report";
 import type { TestNetwork } from "../../test/support/network.ts";
 import { type Bench, type Context, type FigureKind, type Measured, measureIfWanted } from "../figure.ts";
 import { type Setup, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";

@@ -1,6 +1,6 @@
 /** Measures validator processes on this host: throughput, latency, memory and CPU time. */
 import { must } from "@touchmark/core";
-import { median, quantile } from "@touchmark/core/report";
+import { median, quantile } from "@touchmark/report";
 import {
   type Bench,
   type Context,

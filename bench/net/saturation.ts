@@ -1,4 +1,4 @@
-import { mean, quantile } from "@touchmark/core/report";
+import { mean, quantile } from "@touchmark/report";
 import {
   type Bench,
   type Context,

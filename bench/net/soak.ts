@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Measurements, type Sample as Result, runLoad, steadyStage } from "@touchmark/cli/load";
 import { must } from "@touchmark/core";
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { directorySize } from "@touchmark/node";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { until } from "../until.ts";

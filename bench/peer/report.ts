@@ -1,4 +1,4 @@
-import { median } from "@touchmark/core/report";
+import { median } from "@touchmark/report";
 import { cellOf, markdownTable } from "../markdown.ts";
 
 const ROWS = [

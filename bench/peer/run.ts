@@ -1,5 +1,5 @@
 /** One run of one system. Every system goes through the same phases, and is observed in the same way. */
-import { mean, quantile } from "@touchmark/core/report";
+import { mean, quantile } from "@touchmark/report";
 import { DelayProxy } from "../net/delay.ts";
 import { Method, type Sizes, startCpuMeter } from "../net/method.ts";
 import { processUsageOf } from "../net/node-figures.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
-import { mean, median } from "@touchmark/core/report";
+import { mean, median } from "@touchmark/report";
 import { directorySize } from "@touchmark/node";
 import { homePaths } from "@touchmark/node/config/home";
 import { OPS_MAX } from "@touchmark/state";

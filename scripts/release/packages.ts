@@ -25,6 +25,7 @@ const FILE_MODE = 0o644;
 const SCOPE = "@touchmark/";
 const PACKAGES = [
   "core",
+  "report",
   "consensus",
   "simulator",
   "engine",

@@ -27,7 +27,6 @@ const RULE_FILES = [
 ];
 /** No block executes these. */
 const OTHER_FILES = [
-  "packages/core/src/report/**",
   "packages/core/src/util/compile-cache.ts",
   "packages/core/native/{aead,launcher,self-test,signer,x25519}.ts",
 ];

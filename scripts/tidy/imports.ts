@@ -35,9 +35,11 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   // The chain layer.
   ["core", []],
   ["core/native", ["core"]],
+  // Its inexact arithmetic can differ between hosts, so consensus, the engine and the state must not import it.
+  ["report", ["core"]],
   ["consensus", ["core"]],
-  ["simulator", ["core", "consensus"]],
-  ["simulator/native", ["core", "consensus"]],
+  ["simulator", ["core", "report", "consensus"]],
+  ["simulator/native", ["core", "report", "consensus"]],
   ["engine", ["core"]],
   ["light", ["core", "consensus", "engine"]],
   ["light/native", ["core", "core/native", "light"]],
@@ -45,7 +47,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   // The manufacturing layer.
   ["state", ["core", "engine"]],
   ["api", ["core", "consensus", "light", "state"]],
-  ["client", ["core", "consensus", "light", "state", "api"]],
+  ["client", ["core", "report", "consensus", "light", "state", "api"]],
   ["client/native", ["core", "core/native", "light", "light/native", "state", "api", "client"]],
   ["services", [...SERVICE_IMPORTS, "node"]],
   ["operator", [...SERVICE_IMPORTS, "node", "services"]],
@@ -60,6 +62,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
     "cli",
     [
       "core",
+      "report",
       "state",
       "api",
       "client",
@@ -111,10 +114,6 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   // The reference needs the routes.
   ["scripts", ["core", "consensus", "simulator", "simulator/native", "state", "api", "services"]],
 ]);
-
-/** Only this entry of a pure package may use functions such as `Math.log10`, so validators must not depend on it. */
-const REPORT_ENTRY = "@touchmark/core/report";
-const REPLICATED_PACKAGES = ["consensus", "engine", "state"];
 
 interface Importer {
   /** Relative imports must stay inside this directory. */
@@ -288,9 +287,6 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   const entries = publicEntries(tree, name);
   if (!entries.has(entry) && !entries.has("./*"))
     return `@touchmark/${name} has no public entry ${specifier}`;
-
-  if (specifier === REPORT_ENTRY && REPLICATED_PACKAGES.includes(from.name) && !from.isTest)
-    return `${from.name} must not import ${specifier}: its inexact arithmetic can differ between hosts`;
 
   const target = entry === "./native" ? `${name}/native` : name;
   const crossing = checkLayers(from.name, target);

@@ -1,6 +1,6 @@
 /** The three layers of ARCHITECTURE.md. A package imports only its own layer and those before it. */
 const LAYERS = [
-  { name: "chain", packages: ["core", "consensus", "simulator", "engine", "light", "node"] },
+  { name: "chain", packages: ["core", "report", "consensus", "simulator", "engine", "light", "node"] },
   { name: "manufacturing", packages: ["state", "api", "client", "services", "operator"] },
   {
     name: "applications",

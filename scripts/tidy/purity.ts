@@ -24,8 +24,6 @@ const DECLARATION_KEYWORDS: ReadonlySet<string> = new Set([
 
 function isPureSource(path: string): boolean {
   const [top, name, part] = path.split("/");
-  // Reports need logarithms and number formats. `imports.ts` keeps them out of the replicated packages.
-  if (path.startsWith("packages/core/src/report/")) return false;
   return top === "packages" && part === "src" && PURE_PACKAGES.has(name ?? "") && isTypeScript(path);
 }
 

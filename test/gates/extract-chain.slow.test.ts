@@ -12,7 +12,7 @@ test("the copy of the chain layer has every file that it imports, and never repl
   const extract = () => spawnSync(process.execPath, [SCRIPT, directory], { encoding: "utf8" });
   expect(extract()).toMatchObject({ status: 0, stderr: "" });
   const packages = readdirSync(join(directory, "packages")).toSorted();
-  expect(packages).toEqual(["consensus", "core", "engine", "light", "node", "simulator"]);
+  expect(packages).toEqual(["consensus", "core", "engine", "light", "node", "report", "simulator"]);
 
   const imported = globSync("**/*.ts", { cwd: directory }).flatMap((file) => {
     const imports = readFileSync(join(directory, file), "utf8").matchAll(RELATIVE_IMPORT);

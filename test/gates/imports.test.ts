@@ -6,7 +6,8 @@ import { messagesOf, treeOf } from "./fixtures.ts";
 
 const MANIFESTS = {
   "packages/core/package.json":
-    '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts", "./report": "./src/report/index.ts" } }',
+    '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts" } }',
+  "packages/report/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/consensus/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/state/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/client/package.json":
@@ -94,7 +95,7 @@ describe("imports between packages", () => {
     ["packages/web/src/a.tsx", "@touchmark/node", "web must not import node"],
     ["packages/core/src/a.ts", "@touchmark/state", "core must not import state"],
     ["packages/consensus/src/a.ts", "@touchmark/core/native", "consensus must not import core/native"],
-    ["packages/state/src/a.ts", "@touchmark/core/report", "state must not import @touchmark/core/report"],
+    ["packages/state/src/a.ts", "@touchmark/report", "state must not import report"],
     ["packages/client/src/a.ts", "@touchmark/core/native", "client must not import core/native"],
     ["packages/state/test/a.test.ts", "@touchmark/consensus", "state must not import consensus"],
     ["packages/node/src/a.ts", "@touchmark/core/src/bytes.ts", "@touchmark/core has no public entry"],

@@ -55,7 +55,7 @@ test("comments, line breaks, and files that decide no result may change", () => 
     .replace("return ", "/** Why. */ return (\n")
     .replace("1n];", "1n,\n]\n);");
   write(RULE, formatted);
-  for (const it of ["core/src/report/plot.ts", "core/native/launcher.ts", "state/test/rule.test.ts"])
+  for (const it of ["report/src/plot.ts", "core/native/launcher.ts", "state/test/rule.test.ts"])
     write(`packages/${it}`, CODE);
   expect(findRuleChange(root, 1)).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
-import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
+import { csvLines, formatNumber, linePlot } from "@touchmark/report";
 import {
   type Calibration,
   type CurvePoint,

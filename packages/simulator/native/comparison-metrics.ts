@@ -5,7 +5,7 @@ import {
   estimateProportion,
   estimateQuantile,
   mean,
-} from "@touchmark/core/report";
+} from "@touchmark/report";
 import type { Leader, Measurement } from "../src/index.ts";
 
 export interface Case {

@@ -1,5 +1,5 @@
 /** The sentences that explain the results of `sim compare`, in the terminal and in the report. */
-import { formatNumber } from "@touchmark/core/report";
+import { formatNumber } from "@touchmark/report";
 import { healthyValidators, MILLIS, maxFaulty, pairGapMax, SECONDS, startOfPair } from "../src/index.ts";
 import { type Case, pairsForInterval } from "./comparison-metrics.ts";
 import { delaysOf, type Experiment, outageOf } from "./experiment.ts";

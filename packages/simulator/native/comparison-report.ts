@@ -12,7 +12,7 @@ import {
   type Plot,
   plotGrid,
   type Series,
-} from "@touchmark/core/report";
+} from "@touchmark/report";
 import type { Leader } from "../src/index.ts";
 import { type Case, METRICS, type Metric, type Point } from "./comparison-metrics.ts";
 import { caseNotes, intervalNotes, PAIR_DEFINITIONS, runNotes } from "./comparison-notes.ts";

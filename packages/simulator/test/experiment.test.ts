@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mean } from "@touchmark/core/report";
+import { mean } from "@touchmark/report";
 import { afterAll, describe, expect, test } from "vitest";
 import { describePackage } from "../native/code-version.ts";
 import { conditionsOf, exampleNames, readExperiment } from "../native/experiment.ts";

@@ -1,6 +1,6 @@
 import { RULES } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
-import { mean } from "@touchmark/core/report";
+import { mean } from "@touchmark/report";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { measureProtocol } from "../src/fairness/fairness.ts";

@@ -1,6 +1,6 @@
 /** The HTML report of a load test. */
 
-import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "@touchmark/core/report";
+import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "@touchmark/report";
 import { meaningOf } from "./bottleneck.ts";
 import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
 import { NODE_STAGES } from "./node-metrics.ts";

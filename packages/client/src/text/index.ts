@@ -1,6 +1,6 @@
 /** Parses and formats money, times, measurements and operations, and writes CSV. */
 
-export { csvLines } from "@touchmark/core/report";
+export { csvLines } from "@touchmark/report";
 export { type CsvColumn, csvColumns } from "./csv/columns.ts";
 export * from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";

@@ -1,6 +1,6 @@
 /** Raises the load on a cluster step by step, until the cluster no longer keeps up. */
 import { must } from "@touchmark/core";
-import { mean, median, quantile } from "@touchmark/core/report";
+import { mean, median, quantile } from "@touchmark/report";
 import type { Resources } from "../world/resources.ts";
 import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import { BATCH, Load, type LoadSetup } from "./load.ts";

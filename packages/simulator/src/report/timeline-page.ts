@@ -1,4 +1,4 @@
-import { escapeHtml } from "@touchmark/core/report";
+import { escapeHtml } from "@touchmark/report";
 import { MESSAGE_COLORS, type NotableEvent, SYMBOLS } from "./timeline-model.ts";
 import type { Picture } from "./timeline-picture.ts";
 

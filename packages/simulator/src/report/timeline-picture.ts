@@ -1,4 +1,4 @@
-import { escapeHtml } from "@touchmark/core/report";
+import { escapeHtml } from "@touchmark/report";
 import {
   type CutSpan,
   type Mark,

@@ -1,5 +1,5 @@
 /** Line plots in SVG. They use only attributes, so that converters to PDF draw them as browsers do. */
-import { must } from "../util/errors.ts";
+import { must } from "@touchmark/core";
 import { escapeHtml, formatNumber } from "./html.ts";
 
 interface Point {

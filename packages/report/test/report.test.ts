@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Prng } from "../src/index.ts";
+import { Prng } from "@touchmark/core";
 import {
   type Estimate,
   estimateMean,
@@ -9,7 +9,7 @@ import {
   mean,
   quantile,
   studentT,
-} from "../src/report/index.ts";
+} from "../src/index.ts";
 
 test("a plot omits the points that its axes cannot show, and escapes names", () => {
   const plot = (...values: readonly number[]) => {

@@ -1,4 +1,4 @@
-import { assert, must } from "../util/errors.ts";
+import { assert, must } from "@touchmark/core";
 
 const CONFIDENCE = 0.95;
 /** Each step halves the range, so the result has the full precision of a number. */
