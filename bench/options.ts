@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
+import { SMALL_STATE } from "./block/accounts.ts";
 import { hashOf } from "./commits/build.ts";
 import { COMPARED_PARTS, type Comparison } from "./commits/main.ts";
 import { type Bench, namesOf, WORKLOADS, type Workload } from "./figure.ts";
@@ -9,7 +10,7 @@ import { NODES } from "./net/load.ts";
 import type { PeerComparison } from "./peer/main.ts";
 import { MEASURES } from "./peer/report.ts";
 import type { Part } from "./scale-plots.ts";
-import { SMALL_STATE } from "./state/state.ts";
+import type { Settings } from "./settings.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench factory [--tiny] [--keep DIRECTORY]
@@ -105,27 +106,8 @@ type Command =
   | ({ readonly kind: "compare" } & Comparison)
   | { readonly kind: "plot"; readonly parts: readonly Part[]; readonly out: string };
 
-export interface Options {
+export interface Options extends Settings {
   readonly command: Command;
-  readonly json: boolean;
-  /** The path of the HTML report. */
-  readonly html: string | undefined;
-  /** The path of a consensus fork. */
-  readonly protocol: string | undefined;
-  readonly seed: number;
-  readonly plan: Plan;
-  /** The number of runs for benchmarks that measure once. */
-  readonly repeats: number;
-  readonly inputs: number;
-  readonly isTiny: boolean;
-  readonly isQuick: boolean;
-  readonly combineSubmissions: boolean;
-  readonly minutes: number;
-  readonly rate: number;
-  readonly floodMs: number;
-  readonly workload: Workload;
-  readonly validators: number;
-  readonly entries: number | undefined;
 }
 
 /** A usage error. */

@@ -1,10 +1,10 @@
 import { assert, must, Prng } from "@touchmark/core";
 import { mean, median } from "@touchmark/report";
 import { type Bench, describeFigures, type Figure, type Measured, namesOf, SKIPPED } from "./figure.ts";
-import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";
+import type { Settings } from "./settings.ts";
 
-function wantedFigures({ kinds }: Bench, { command }: Options): readonly string[] {
+function wantedFigures({ kinds }: Bench, { command }: Settings): readonly string[] {
   const selected = command.kind === "suites" ? kinds.filter((it) => command.isWanted(it.bench)) : kinds;
   return namesOf(selected.some((it) => it.coversAllSteps) ? kinds : selected);
 }
@@ -12,7 +12,7 @@ function wantedFigures({ kinds }: Bench, { command }: Options): readonly string[
 /** A figure that the options do not select may be NaN. */
 export async function runBench(
   bench: Bench,
-  options: Options,
+  options: Settings,
   progress = new Progress(),
 ): Promise<readonly Figure[]> {
   const first = must(bench.kinds[0], "a bench's first figure");

@@ -3,13 +3,14 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { linePlot } from "@touchmark/report";
+import { MEDIUM_STATE, SMALL_STATE } from "./block/accounts.ts";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
-import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
-import { MEDIUM_STATE, measureStates, SMALL_STATE } from "./state/state.ts";
+import type { Settings } from "./settings.ts";
+import { measureStates } from "./state/state.ts";
 
 /** A plot, and the values of its series at one size. */
 interface Panel {
@@ -29,14 +30,14 @@ export interface Part {
   readonly name: string;
   readonly sizeLabel: string;
   readonly isLog: boolean;
-  measure(options: Options): AsyncIterable<Sample>;
+  measure(options: Settings): AsyncIterable<Sample>;
 }
 
 const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [1]];
 const LARGE_STATE = 20_000_000;
 const NS_PER_MICROSECOND = 1_000;
 
-async function* measureValidators(options: Options): AsyncIterable<Sample> {
+async function* measureValidators(options: Settings): AsyncIterable<Sample> {
   for (const validators of options.isTiny ? PROCESSES_TINY : PROCESSES) {
     const figures = await runBench(headlineBench, { ...options, validators });
     const of = (name: string) => figureNamed(figures, `net.${name}`).value;
@@ -58,7 +59,7 @@ async function* measureValidators(options: Options): AsyncIterable<Sample> {
   }
 }
 
-async function* measureState(options: Options): AsyncIterable<Sample> {
+async function* measureState(options: Settings): AsyncIterable<Sample> {
   const { entries = options.isTiny ? SMALL_STATE : LARGE_STATE } = options;
   const sizes = [...[SMALL_STATE, MEDIUM_STATE, LARGE_STATE].filter((it) => it < entries), entries];
   const settings = {
@@ -108,7 +109,7 @@ function rowOf(part: Part, { size, panels }: Sample): Readonly<Record<string, nu
 }
 
 /** Rewrites the files after each size, so that an interrupted run keeps its results. Returns a table. */
-export async function plotPart(part: Part, directory: string, options: Options): Promise<string> {
+export async function plotPart(part: Part, directory: string, options: Settings): Promise<string> {
   mkdirSync(directory, { recursive: true });
   const path = join(directory, `scale-${part.name}`);
   const info = { ...hostInfo(), seed: options.seed };

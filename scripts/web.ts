@@ -13,7 +13,7 @@ const ROOT = join(import.meta.dirname, "../packages/web");
 const CHECKOUT = join(import.meta.dirname, "..");
 /** Every file that can change the build. */
 const INPUTS = [
-  "packages/{api,client,consensus,core,engine,importer,light,standards,state,tasks,web}/{package.json,src/**}",
+  "packages/{api,client,consensus,core,engine,importer,light,report,standards,state,tasks,web}/{package.json,src/**}",
   "packages/web/*.html",
   "pnpm-lock.yaml",
   "scripts/{licences,web}.ts",

@@ -3,8 +3,8 @@
 import { must, type Prng } from "@touchmark/core";
 import { median } from "@touchmark/report";
 import { type Bench, type Context, type FigureKind, type Measured, namesOf, SKIPPED } from "../figure.ts";
-import { SMALL_STATE } from "../state/state.ts";
 import { signatureNanos } from "../verifying.ts";
+import { SMALL_STATE } from "./accounts.ts";
 import { produceOrders } from "./manufacturing-chain.ts";
 import { type InitialState, type ProducedChain, withInitialState } from "./produced-chain.ts";
 import { type ReplayCost, replayIn, WORKING_TREE } from "./replay.ts";

@@ -1,16 +1,16 @@
 /** Validates the blocks of the manufacturing workload. docs/guide/benchmarks.md describes the method. */
 
 import { assert, must } from "@touchmark/core";
-import { median } from "@touchmark/report";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
+import { median } from "@touchmark/report";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { registry } from "@touchmark/state";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";
 import { cpuMs } from "../laps.ts";
-import { MEDIUM_STATE, SMALL_STATE } from "../state/state.ts";
 import { signatureNanos } from "../verifying.ts";
+import { MEDIUM_STATE, SMALL_STATE } from "./accounts.ts";
 import { produceOrders } from "./manufacturing-chain.ts";
 import {
   checkRoots,

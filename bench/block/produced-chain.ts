@@ -19,8 +19,8 @@ import type { BlockRecord, OutcomeRecord } from "@touchmark/node/execution/table
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { FACTORY_PARAMETERS, FACTORY_PARTICIPANTS } from "../net/factory-participants.ts";
-import { Accounts } from "../state/accounts.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
+import { Accounts } from "./accounts.ts";
 
 /** L-9: one process produces blocks much faster than a network does. */
 const PARAMETERS = { ...RAISED_BUDGET, ...FACTORY_PARAMETERS, quotaOps: "1000000" };

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { must, type Prng } from "@touchmark/core";
-import { median } from "@touchmark/report";
 import { LevelStore } from "@touchmark/node";
+import { median } from "@touchmark/report";
 import type { Write } from "@touchmark/state";
 import type { Bench } from "../figure.ts";
 import { RawLevel } from "../raw-level.ts";

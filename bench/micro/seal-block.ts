@@ -23,8 +23,8 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { median } from "@touchmark/report";
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
+import { median } from "@touchmark/report";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type BlockInput,

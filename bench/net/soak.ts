@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { Measurements, type Sample as Result, runLoad, steadyStage } from "@touchmark/cli/load";
 import { must } from "@touchmark/core";
-import { median } from "@touchmark/report";
 import { directorySize } from "@touchmark/node";
+import { median } from "@touchmark/report";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, withNetwork } from "./baselines.ts";

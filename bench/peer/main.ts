@@ -2,7 +2,7 @@
 import { atTurn } from "../figure.ts";
 import { cellOf } from "../markdown.ts";
 import { sizesOf } from "../net/baselines.ts";
-import type { Options } from "../options.ts";
+import type { Settings } from "../settings.ts";
 import { BARE_COMETBFT, COSMOS_SDK } from "./applications.ts";
 import { buildPeer } from "./cometbft.ts";
 import { FULL_TIMES, TINY_TIMES } from "./pause.ts";
@@ -26,7 +26,7 @@ interface MeasuredSystem extends System {
 }
 
 /** The systems alternate, and take turns to go first, because the host's speed drifts. */
-export async function compareWithPeer(options: Options, comparison: PeerComparison): Promise<string> {
+export async function compareWithPeer(options: Settings, comparison: PeerComparison): Promise<string> {
   const { repeats, validators: nodes, isTiny } = options;
   const { hash, isQuick, isWanted } = comparison;
   const sizes = { ...sizesOf(options), nodes };

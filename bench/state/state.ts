@@ -4,17 +4,15 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
-import { mean, median } from "@touchmark/report";
 import { directorySize } from "@touchmark/node";
 import { homePaths } from "@touchmark/node/config/home";
+import { mean, median } from "@touchmark/report";
 import { OPS_MAX } from "@touchmark/state";
+import { Accounts, MEDIUM_STATE, SMALL_STATE } from "../block/accounts.ts";
 import { type Bench, type Context, type FigureKind, SKIPPED } from "../figure.ts";
 import { Load } from "../net/load.ts";
-import { Accounts } from "./accounts.ts";
 import type { Validation, ValidationPlan } from "./validation-process.ts";
 
-/** The sizes that the targets compare with. */
-export const [SMALL_STATE, MEDIUM_STATE] = [10_000, 1_000_000];
 /** `payments` go to random accounts before the memory is read, and fill the caches. */
 const FULL = { payments: 256_000, restarts: 3, transactions: 1_000, warmingBlocks: 40, blocksPerTurn: 4 };
 const TINY = { payments: OPS_MAX, restarts: 1, transactions: 20, warmingBlocks: 1, blocksPerTurn: 1 };

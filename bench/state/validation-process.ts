@@ -1,8 +1,8 @@
 /** The child process of `state.ts`. It opens a stopped node's state, and validates blocks on request. */
 import { must, Prng } from "@touchmark/core";
 import { ChainStore, limitHeapGrowth } from "@touchmark/node";
+import { Accounts, chainOf } from "../block/accounts.ts";
 import { BenchChain } from "../block/bench-chain.ts";
-import { Accounts, chainOf } from "./accounts.ts";
 
 export interface ValidationPlan {
   readonly home: string;

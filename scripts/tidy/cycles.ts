@@ -1,8 +1,8 @@
 /**
- * Reports import cycles between sibling directories in package source, at every level. Type imports count.
+ * Reports import cycles between sibling directories in package source and `bench`, at every level. Type imports count.
  *
  * The files directly in `src` count as one directory. Entry points are exempt, because they import
- * everything. Below `src`, a directory's own files may both use and be used by its subdirectories.
+ * everything. Below `src`, and in `bench`, a directory's own files may both use and be used by its subdirectories.
  */
 import { posix } from "node:path";
 import { importsOf } from "./imports.ts";
@@ -28,13 +28,15 @@ function siblingsOf(importer: string, imported: string): Pick<Edge, "from" | "to
   let depth = 0;
   while (depth < from.length && from[depth] === to[depth]) depth++;
   const isNested = depth === from.length || depth === to.length;
-  if (isNested && (depth !== SOURCE_ROOT_DEPTH || from.length === to.length)) return undefined;
+  const isSourceRoot = isPackageSource(importer) && depth === SOURCE_ROOT_DEPTH;
+  if (isNested && (!isSourceRoot || from.length === to.length)) return undefined;
   return { from: from.slice(0, depth + 1).join("/"), to: to.slice(0, depth + 1).join("/") };
 }
 
 function edgesOf(file: TreeFile): readonly Edge[] {
   const { path } = file;
-  if (!isPackageSource(path) || !isTypeScript(path) || ENTRY_POINT.test(path)) return [];
+  const isChecked = isPackageSource(path) || path.startsWith("bench/");
+  if (!isChecked || !isTypeScript(path) || ENTRY_POINT.test(path)) return [];
   const code = tokensOf(file).filter((token) => token.kind !== "comment");
   return importsOf(code).flatMap(({ specifier, line }) => {
     if (specifier?.startsWith(".") !== true) return [];

@@ -39,3 +39,8 @@ test("the files directly in src count as one directory, except for entry points"
 test("a directory below src may use its subdirectories and be used by them", () => {
   expect(find({ "api/server.ts": "./routes/x.ts", "api/routes/x.ts": "../route.ts" })).toEqual([]);
 });
+
+test("a cycle between two directories of bench is reported", () => {
+  const tree = treeOf({ "bench/a/x.ts": 'import "../b/y.ts";\n', "bench/b/x.ts": 'import "../a/y.ts";\n' });
+  expect(checkCycles(tree)).toHaveLength(2);
+});

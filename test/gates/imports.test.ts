@@ -5,8 +5,7 @@ import { checkLayers } from "../../scripts/tidy/layers.ts";
 import { messagesOf, treeOf } from "./fixtures.ts";
 
 const MANIFESTS = {
-  "packages/core/package.json":
-    '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts" } }',
+  "packages/core/package.json": '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts" } }',
   "packages/report/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/consensus/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/state/package.json": '{ "exports": { ".": "./src/index.ts" } }',

@@ -22,6 +22,7 @@ export {
 export { ModuleError } from "./module-error.ts";
 export { checkModuleChange, loadedModules, loadModules } from "./module-loader.ts";
 export { type ModulePackage, readModulePackage } from "./module-package.ts";
+export { bindNamed, type NamedValues, queryNamed, type SqlFragment } from "./named-parameters.ts";
 export { isHost, listenHostOf, peerAddressOf } from "./node-address.ts";
 export { nodeFetch } from "./node-fetch.ts";
 export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-process.ts";

@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import { Prng } from "@touchmark/core";
+import { expect, test } from "vitest";
 import {
   type Estimate,
   estimateMean,

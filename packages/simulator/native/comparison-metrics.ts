@@ -1,11 +1,5 @@
 /** The figures of `sim compare`. Transactions of one run depend on each other, so each seed is one sample. */
-import {
-  type Estimate,
-  estimateMean,
-  estimateProportion,
-  estimateQuantile,
-  mean,
-} from "@touchmark/report";
+import { type Estimate, estimateMean, estimateProportion, estimateQuantile, mean } from "@touchmark/report";
 import type { Leader, Measurement } from "../src/index.ts";
 
 export interface Case {

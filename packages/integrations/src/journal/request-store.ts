@@ -1,6 +1,6 @@
 /** The requests of all replicas. A row is never deleted, because it is the audit record and binds its idempotency key. */
 import { createHash, randomBytes } from "node:crypto";
-import { marks, numberIn, type Row, type Sql, textIn } from "@touchmark/client/native";
+import { marks, numberIn, queryNamed, type Row, type Sql, textIn } from "@touchmark/client/native";
 import { type Json, must } from "@touchmark/core";
 import { HttpError } from "../server/http-error.ts";
 import type { SharedDatabase } from "../server/shared-database.ts";
@@ -166,10 +166,18 @@ export class RequestStore {
       if (isFinal && (await transactionsOf(sql, request.id)).pending.length > 0) {
         throw new Error("a transaction has no proven outcome yet");
       }
-      await sql.query(
-        `UPDATE requests SET attempt = attempt + 1, status = ?, response = ?, failures = ?, due_ms = ?,
-         finished_ms = ?, unended_attempts = 0 WHERE id = ?`,
-        [status, JSON.stringify(response), failures, dueMs, isFinal ? Date.now() : undefined, request.id],
+      await queryNamed(
+        sql,
+        `UPDATE requests SET attempt = attempt + 1, status = :status, response = :response, failures = :failures,
+         due_ms = :dueMs, finished_ms = :finishedMs, unended_attempts = 0 WHERE id = :id`,
+        {
+          status,
+          response: JSON.stringify(response),
+          failures,
+          dueMs,
+          finishedMs: isFinal ? Date.now() : undefined,
+          id: request.id,
+        },
       );
       if (isFinal) await sql.query("DELETE FROM run_entries WHERE request = ?", [request.id]);
     });

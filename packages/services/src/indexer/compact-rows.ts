@@ -9,7 +9,12 @@ import type { NewRow, Reference } from "./row-rule.ts";
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
 
 /** A subquery for the number of the string in its parameter. */
-export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
+export const NUMBER_OF = numberOf("?");
+
+/** The number of the string that a parameter such as `:record` holds. */
+export function numberOf(parameter: string): string {
+  return `(SELECT number FROM strings WHERE value = ${parameter})`;
+}
 
 /** A row whose text is replaced with numbers when it is written. */
 export type CompactRow = Record<string, SqlValue>;

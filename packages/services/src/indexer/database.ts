@@ -1,12 +1,25 @@
-/** The SQL database behind the index. Statements use `?` for parameters and run on SQLite and PostgreSQL. */
+/**
+ * The SQL database behind the index. Statements run on SQLite and PostgreSQL. A short statement uses `?` for its
+ * parameters. A longer one uses `:name`, with `queryNamed` or `bindNamed`.
+ */
 
-import { marks, type Row, type Sql, type SqlValue, storable } from "@touchmark/client/native";
+import {
+  marks,
+  type Row,
+  type Sql,
+  type SqlFragment,
+  type SqlValue,
+  storable,
+} from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 
 export {
+  bindNamed,
   type Dialect,
   marks,
+  type NamedValues,
   numberIn,
+  queryNamed,
   type Row,
   type Sql,
   type SqlValue,
@@ -14,7 +27,7 @@ export {
   toParameter,
 } from "@touchmark/client/native";
 
-export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
+export type Condition = SqlFragment;
 
 export interface Database {
   /** The connection for transactions. The caller must not run two at once. */
@@ -36,6 +49,11 @@ const SQLITE_ROWS_PER_INSERT = 16;
 
 export function allOf(conditions: readonly Condition[]): Condition {
   return [["1 = 1", ...conditions.map(([it]) => it)].join(" AND "), ...conditions.flatMap(([, ...it]) => it)];
+}
+
+/** The named parameter for `IN (:name)`. The list must not be empty. */
+export function listOf(values: readonly SqlValue[]): SqlFragment {
+  return [marks(values), ...values];
 }
 
 /** Each statement keeps its own order and limit, so it can read the start of one range of an index. */

@@ -5,8 +5,8 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { derived, listAudienceOf, type Named, registry } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { type CompactRow, NUMBER_OF } from "./compact-rows.ts";
-import { type Condition, numberIn, type Sql, unionOf } from "./database.ts";
+import { type CompactRow, numberOf } from "./compact-rows.ts";
+import { bindNamed, numberIn, type Sql, unionOf } from "./database.ts";
 import { type IndexedEntity, indexedEntities } from "./ids.ts";
 
 /** One page examines at most this many events, so it can be short and still have a `next`. */
@@ -76,7 +76,8 @@ const END_OF_CHAIN = { height: Height.max, position: 0 };
 
 const NEWEST_EVENTS = `ORDER BY height DESC, position DESC LIMIT ${EXAMINED_MAX + 1}`;
 const EVENTS_BEFORE = `SELECT height, position FROM history_rows
-  WHERE record = ${NUMBER_OF} AND is_shared = ? AND (height, position) < (?, ?) ${NEWEST_EVENTS}`;
+  WHERE record = ${numberOf(":record")} AND is_shared = :isShared AND (height, position) < (:height, :position)
+  ${NEWEST_EVENTS}`;
 
 function newestFirst(a: EventPosition, b: EventPosition): number {
   return b.height - a.height || b.position - a.position;
@@ -85,7 +86,7 @@ function newestFirst(a: EventPosition, b: EventPosition): number {
 function selectsOf({ record, isSharedOnly, end = END_OF_CHAIN }: HistorySource, after: EventPosition) {
   const { height, position } = newestFirst(end, after) > 0 ? end : after;
   const groups = isSharedOnly ? [1] : [0, 1];
-  return groups.map((group): Condition => [EVENTS_BEFORE, record, group, height, position]);
+  return groups.map((isShared) => bindNamed(EVENTS_BEFORE, { record, isShared, height, position }));
 }
 
 /** Newest first. An event that names several of the records appears once. */

@@ -25,7 +25,7 @@
 import type { InboxGroup } from "@touchmark/api";
 import { type Id, type IdKind, Nanos, toId } from "@touchmark/core";
 import type { Keyspace, Participant, StateView } from "@touchmark/state";
-import { type Condition, numberIn, type Row, type Sql, textIn } from "./database.ts";
+import { bindNamed, type Condition, numberIn, queryNamed, type Row, type Sql, textIn } from "./database.ts";
 import { accountText, storedId } from "./ids.ts";
 import type { InboxContext, InboxEntry } from "./inbox-rule.ts";
 import { type NewRow, toMilliseconds } from "./row-rule.ts";
@@ -119,8 +119,8 @@ type RecordRule<Kind extends IdKind, V> = {
   | { readonly loadEntries: (read: InboxRead, records: readonly string[]) => Promise<EntryRule<Kind, V>> }
 );
 
-const QUEUE_RANGE = `SELECT due, record FROM inbox_rows WHERE participant = ? AND queue = ? AND (due, record) >= (?, ?)
-  ORDER BY due, record LIMIT ?`;
+const QUEUE_RANGE = `SELECT due, record FROM inbox_rows
+  WHERE participant = :party AND queue = :queue AND (due, record) >= (:due, :record) ORDER BY due, record LIMIT :limit`;
 
 function partyTexts(parties: readonly Party[]): readonly string[] {
   const named = parties.filter((it) => it !== undefined && it !== false);
@@ -164,7 +164,13 @@ export function recordSource<Kind extends IdKind, V>(
 
     const places: QueuePlace[] = [];
     for (const party of partyTexts((await rule.readsFor?.(read)) ?? [ctx.acting])) {
-      const rows = await sql.query(QUEUE_RANGE, [party, queue, first.due, first.record, limit]);
+      const rows = await queryNamed(sql, QUEUE_RANGE, {
+        party,
+        queue,
+        due: first.due,
+        record: first.record,
+        limit,
+      });
       places.push(...rows.map((it) => ({ due: numberIn(it, "due"), record: textIn(it, "record") })));
     }
     if (places.length === 0) return [];
@@ -242,22 +248,25 @@ interface TableRule<Kind extends IdKind> {
 /** A source with a candidate for each distinct id in a domain's table. An id costs one row, however many repeat it. */
 export function tableSource<Kind extends IdKind>(kind: Kind, rule: TableRule<Kind>): InboxSource {
   const { section, table, column } = rule;
+  const firstId = (bound: string) =>
+    `(SELECT ${column} FROM ${table} WHERE :where AND ${column} ${bound} ORDER BY ${column} LIMIT 1)`;
+  const statement = `WITH RECURSIVE found (id, number) AS (
+      SELECT ${firstId(">= :from")}, 1
+      UNION ALL SELECT ${firstId("> found.id")}, found.number + 1 FROM found
+      WHERE found.id IS NOT NULL AND found.number < :limit)
+    SELECT :columns FROM found WHERE found.id IS NOT NULL`;
 
   return undatedSource({
     section,
     kinds: [kind],
     async find({ sql, ctx }, from, limit) {
-      const [where, ...filter] = rule.where(ctx);
-      const [columns, ...parameters] = rule.select?.(ctx) ?? [];
-      const firstId = (bound: string) =>
-        `(SELECT ${column} FROM ${table} WHERE ${where} AND ${column} ${bound} ORDER BY ${column} LIMIT 1)`;
-
-      const statement = `WITH RECURSIVE found (id, number) AS (
-          SELECT ${firstId(">= ?")}, 1
-          UNION ALL SELECT ${firstId("> found.id")}, found.number + 1 FROM found
-          WHERE found.id IS NOT NULL AND found.number < ?)
-        SELECT found.id${columns === undefined ? "" : `, ${columns}`} FROM found WHERE found.id IS NOT NULL`;
-      const rows = await sql.query(statement, [...filter, from, ...filter, limit, ...parameters]);
+      const columns = rule.select?.(ctx);
+      const rows = await queryNamed(sql, statement, {
+        where: rule.where(ctx),
+        from,
+        limit,
+        columns: columns === undefined ? ["found.id"] : bindNamed("found.id, :columns", { columns }),
+      });
 
       return rows.map((row) => {
         const record = textIn(row, "id");

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { type Page, Problem } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { firstIndex } from "@touchmark/node/storage/level-files/search";
-import { type Condition, type Sql, textIn } from "./database.ts";
+import { type Condition, queryNamed, type Sql, textIn } from "./database.ts";
 import { hasParty } from "./records.ts";
 import type { Scope } from "./trading-partners.ts";
 import { type Level, rowsFrom, type UnitRange, unitPage } from "./unit-pages.ts";
@@ -47,12 +47,16 @@ function inScope(scope: Scope, ...tests: readonly string[]): Condition {
 /** The lot and those derived from it. The search ends at each lot that the scope has never owned. */
 async function readFamily(sql: Sql, { lot, scope }: Trace): Promise<Family> {
   const isSold = "(SELECT 1 FROM transfers WHERE record = p.lot AND seller = ? LIMIT 1) = 1";
-  const [isOwn, ...companies] = inScope(scope, hasParty("p.lot", ["owner"]), isSold);
+  const isOwn = inScope(scope, hasParty("p.lot", ["owner"]), isSold);
   // Without an order, the recursion ends at the limit.
-  const statement = `WITH RECURSIVE family (lot) AS (SELECT id FROM records WHERE id = ?
-    UNION SELECT p.lot FROM lot_parents p JOIN family ON p.parent = family.lot WHERE ${isOwn})
-    SELECT lot FROM family LIMIT ?`;
-  const rows = await sql.query(statement, [idToText("lot", lot), ...companies, FAMILY_LOTS_MAX + 1]);
+  const statement = `WITH RECURSIVE family (lot) AS (SELECT id FROM records WHERE id = :lot
+    UNION SELECT p.lot FROM lot_parents p JOIN family ON p.parent = family.lot WHERE :isOwn)
+    SELECT lot FROM family LIMIT :limit`;
+  const rows = await queryNamed(sql, statement, {
+    lot: idToText("lot", lot),
+    isOwn,
+    limit: FAMILY_LOTS_MAX + 1,
+  });
   const ids = rows.map((it) => textIn(it, "lot")).sort();
   if (ids.length > FAMILY_LOTS_MAX) {
     throw new Problem(

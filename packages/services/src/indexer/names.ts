@@ -14,7 +14,17 @@ import {
   unitDetails,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
+import {
+  bindNamed,
+  type Condition,
+  listOf,
+  type NamedValues,
+  numberIn,
+  type Row,
+  type Sql,
+  textIn,
+  unionOf,
+} from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
 import { findSupplierParts } from "./mapped-parts.ts";
 import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
@@ -40,14 +50,19 @@ interface Matching {
   readonly test: Condition;
 }
 
-function range(...[select, ...parameters]: Condition): Condition {
-  return [`${select} LIMIT ${RANGE_ROWS_MAX}`, ...parameters];
+function range(select: string, values: NamedValues): Condition {
+  return bindNamed(`${select} LIMIT ${RANGE_ROWS_MAX}`, values);
 }
 
 function matching(kind: string, text: string, isPrefix: boolean): Matching {
   if (isPrefix) {
     return {
-      ranges: [range("SELECT id FROM records WHERE id >= ? AND id < ? ORDER BY id", text, `${text}~`)],
+      ranges: [
+        range("SELECT id FROM records WHERE id >= :text AND id < :end ORDER BY id", {
+          text,
+          end: `${text}~`,
+        }),
+      ],
       test: [`substr(r.id, 1, ${text.length}) = ?`, text],
     };
   }
@@ -59,36 +74,33 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
 function matchingTitle(kind: "vers" | "dsgn", key: string): Matching {
   // A retired design must not make the title of an available one ambiguous.
   const column = kind === "vers" ? "version" : "id";
-  const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = ? AND d.is_available =
-      COALESCE((SELECT 1 FROM designs WHERE title_key = ? AND is_available = 1 LIMIT 1), 0)`;
+  const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = :key AND d.is_available =
+      COALESCE((SELECT 1 FROM designs WHERE title_key = :key AND is_available = 1 LIMIT 1), 0)`;
   const design = kind === "vers" ? "v.design" : "r.id";
 
   // The table `designs` has only listed versions.
   const unlisted = `SELECT w.${kind === "vers" ? "id" : "design"} AS id FROM metadata t CROSS JOIN versions w
-      WHERE t.title_key = ? AND w.meta_digest = t.digest AND w.is_listed = 0`;
+      WHERE t.title_key = :key AND w.meta_digest = t.digest AND w.is_listed = 0`;
 
   return {
-    ranges: [range(`${titled} ORDER BY d.number DESC`, key, key), range(unlisted, key)],
-    test: [
-      `(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`,
+    ranges: [range(`${titled} ORDER BY d.number DESC`, { key }), range(unlisted, { key })],
+    test: bindNamed(`(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = :key))`, {
       key,
-      key,
-      key,
-    ],
+    }),
   };
 }
 
 function matchingName(kind: string, key: string): Matching {
-  const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
+  const named = "SELECT id FROM records WHERE name_key = :key AND kind = :kind ORDER BY first_height DESC";
   const titled = `SELECT o.id FROM metadata t CROSS JOIN versions w CROSS JOIN records o
-    WHERE t.title_key = ? AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = ?`;
+    WHERE t.title_key = :key AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = :kind`;
   const numbered = ["number_key", "label_key"].map(
-    (column) => `SELECT o.id FROM (SELECT id FROM parts WHERE ${column} = ? LIMIT ${RANGE_ROWS_MAX}) w
-      CROSS JOIN records o WHERE o.version = w.id AND o.kind = ?`,
+    (column) => `SELECT o.id FROM (SELECT id FROM parts WHERE ${column} = :key LIMIT ${RANGE_ROWS_MAX}) w
+      CROSS JOIN records o WHERE o.version = w.id AND o.kind = :kind`,
   );
 
   return {
-    ranges: [named, titled, ...numbered].map((it) => range(it, key, kind)),
+    ranges: [named, titled, ...numbered].map((it) => range(it, { key, kind })),
     test: ["? IN (r.name_key, m.title_key, p.number_key, p.label_key)", key],
   };
 }
@@ -102,11 +114,12 @@ async function withMappedStock(
 ): Promise<Matching> {
   const parts = await findSupplierParts(reader, owner, text);
   if (parts.length === 0) return named;
-  const [test, ...values] = named.test;
-  const stock = `SELECT id FROM stock WHERE owner = ? AND version IN (${marks(parts)}) LIMIT ${RANGE_ROWS_MAX}`;
+
+  const versions = listOf(parts);
+  const stock = "SELECT id FROM stock WHERE owner = :owner AND version IN (:versions)";
   return {
-    ranges: [...named.ranges, [stock, accountText(owner), ...parts]],
-    test: [`(${test} OR r.version IN (${marks(parts)}))`, ...values, ...parts],
+    ranges: [...named.ranges, range(stock, { owner: accountText(owner), versions })],
+    test: bindNamed("(:isNamed OR r.version IN (:versions))", { isNamed: named.test, versions }),
   };
 }
 

@@ -8,6 +8,7 @@ import {
   type Condition,
   numberIn,
   queryEach,
+  queryNamed,
   type Row,
   type Sql,
   textIn,
@@ -166,19 +167,18 @@ function readByPrice(sql: Sql, query: DesignQuery, { terms }: Rank, after: Curso
   const filter = allOf(priceFilters(query));
 
   const ranges = after === undefined ? [filter] : priceRangesAfter(after, comparison);
-  const [candidates, ...bounds] = unionOf(
+  const candidates = unionOf(
     ranges.map(([range, ...values]) => [
       `SELECT number, price, currency FROM designs d WHERE ${range} ${first}`,
       ...values,
     ]),
   );
 
-  const [matches, ...words] = hasTerms(sql.dialect, terms);
-  const [where, ...prices] = filter;
-  return sql.query(
-    `SELECT b.*, (SELECT 1 FROM design_terms WHERE design_terms.rowid = b.number AND ${matches}) AS is_match
-     FROM (SELECT * FROM (${candidates}) d WHERE ${where} ${first}) b ${first}`,
-    [...words, ...bounds, ...prices],
+  return queryNamed(
+    sql,
+    `SELECT b.*, (SELECT 1 FROM design_terms WHERE design_terms.rowid = b.number AND :matches) AS is_match
+     FROM (SELECT * FROM (:candidates) d WHERE :filter ${first}) b ${first}`,
+    { matches: hasTerms(sql.dialect, terms), candidates, filter },
   );
 }
 

@@ -1,5 +1,5 @@
 /** Finds the catalogue's words that a typed word may mean. Only listed designs add words, so all are public. */
-import { type Sql, textIn } from "../../indexer/database.ts";
+import { type Condition, queryNamed, type Sql, textIn } from "../../indexer/database.ts";
 import { LAST_CHARACTER, matches, typoPattern } from "../../indexer/matching.ts";
 
 /** The words of one search share these limits. */
@@ -13,12 +13,18 @@ export async function spellingsOf(
 ): Promise<readonly (readonly string[])[]> {
   const share = (limit: number) => Math.ceil(limit / words.length);
   const find = async (prefix: string, pattern?: string) => {
-    const [test, ...parameters] =
-      pattern === undefined ? ["1 = 1"] : matches(sql.dialect, "word", `^${pattern}`);
-    const rows = await sql.query(
-      `SELECT word FROM (SELECT word FROM design_words WHERE word >= ? AND word < ? ORDER BY word LIMIT ?) w
-       WHERE ${test} ORDER BY length(word), word LIMIT ?`,
-      [prefix, prefix + LAST_CHARACTER, share(WORDS_EXAMINED_MAX), ...parameters, share(SPELLINGS_MAX)],
+    const test: Condition = pattern === undefined ? ["1 = 1"] : matches(sql.dialect, "word", `^${pattern}`);
+    const rows = await queryNamed(
+      sql,
+      `SELECT word FROM (SELECT word FROM design_words WHERE word >= :prefix AND word < :end ORDER BY word LIMIT :examined) w
+       WHERE :test ORDER BY length(word), word LIMIT :limit`,
+      {
+        prefix,
+        end: prefix + LAST_CHARACTER,
+        examined: share(WORDS_EXAMINED_MAX),
+        test,
+        limit: share(SPELLINGS_MAX),
+      },
     );
     return rows.map((it) => textIn(it, "word"));
   };

@@ -4,7 +4,7 @@ import type { ListedPart, Page } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type Part, partSources, type StateView } from "@touchmark/state";
-import { allOf, type Condition, type Sql, textIn } from "../../indexer/database.ts";
+import { allOf, bindNamed, type Condition, queryNamed, type Sql, textIn } from "../../indexer/database.ts";
 import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { matches, typoPattern } from "../../indexer/matching.ts";
@@ -49,10 +49,11 @@ export async function findParts(
   company: Id<"acct">,
   { q = "", status, range, after, limit }: PartQuery,
 ): Promise<Page<ListedPart>> {
-  const owner = accountText(company);
-  const remaining = `FROM parts WHERE owner = ?
-    AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = ? AND owner = ?), '')`;
-  const start = [owner, after === undefined ? "" : idToText("vers", after), owner];
+  const remaining = bindNamed(
+    `FROM parts WHERE owner = :owner
+    AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = :after AND owner = :owner), '')`,
+    { owner: accountText(company), after: after === undefined ? "" : idToText("vers", after) },
+  );
 
   const words = new Set(nameKey(q).match(/[^\s\p{Cc}]+/gu));
   const contains = (word: string): Condition => [
@@ -68,16 +69,16 @@ export async function findParts(
   const byStatus: Condition[] = status ? [[`r.status ${status === "RETIRED" ? "=" : "<>"} 'RETIRED'`]] : [];
   const filters = recordFilter("parts.id", range, ...byStatus);
   const isFiltered = words.size + filters.length > 0;
-  const lastExamined = `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`;
-  const [end] = isFiltered ? await sql.query(lastExamined, start) : [];
+  const lastExamined = `SELECT id, sort_key :remaining ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`;
+  const [end] = isFiltered ? await queryNamed(sql, lastExamined, { remaining }) : [];
 
-  const find = (test: (word: string) => Condition) => {
-    const [where, ...patterns] = allOf([...Array.from(words, test), ...filters]);
-    return sql.query(
-      `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""} AND ${where} ORDER BY sort_key LIMIT ?`,
-      [...start, ...(end ? [textIn(end, "sort_key")] : []), ...patterns, limit + 1],
-    );
-  };
+  const examined: Condition[] = end ? [["sort_key <= ?", textIn(end, "sort_key")]] : [];
+  const find = (test: (word: string) => Condition) =>
+    queryNamed(sql, "SELECT id :remaining AND :where ORDER BY sort_key LIMIT :limit", {
+      remaining,
+      where: allOf([...examined, ...Array.from(words, test), ...filters]),
+      limit: limit + 1,
+    });
   const exact = await find(contains);
   const rows = exact.length === 0 && tolerated.length > 0 ? await find(resembles) : exact;
 

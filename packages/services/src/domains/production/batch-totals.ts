@@ -2,7 +2,7 @@
 import type { BatchTotals, TraceEdge } from "@touchmark/api";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { deliveredLots, isMarked, outsideDeliveries, type StateView, shipments } from "@touchmark/state";
-import { marks, numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
+import { listOf, numberIn, queryNamed, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
 import { findMissingOutcomes } from "../../indexer/unaccounted.ts";
@@ -85,11 +85,12 @@ function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: Side):
 
 /** Sums the company's flows that have one of the lots on this side. `total` counts the rows behind each sum. */
 function sumFlows(sql: Sql, company: Id<"acct">, side: Side, lots: readonly string[], limit: number) {
-  return sql.query(
+  return queryNamed(
+    sql,
     `SELECT kind, source, target, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity, COUNT(*) AS total
-      FROM (SELECT kind, source, target, quantity FROM flows WHERE ${side} IN (${marks(lots)}) AND company = ?
-      LIMIT ?) part GROUP BY kind, source, target`,
-    [...lots, accountText(company), limit],
+      FROM (SELECT kind, source, target, quantity FROM flows WHERE ${side} IN (:lots) AND company = :company
+      LIMIT :limit) part GROUP BY kind, source, target`,
+    { lots: listOf(lots), company: accountText(company), limit },
   );
 }
 

@@ -3,7 +3,7 @@
  * another company's flows, and it returns only records that the company itself has sent or received.
  */
 import type { TraceDirection } from "@touchmark/api";
-import { numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
+import { listOf, numberIn, queryNamed, type Row, type Sql, textIn } from "../../indexer/database.ts";
 
 /** Both limits apply to each record. A limit for a whole request would let the caller count the partner's rows. */
 const PARTNER_ROWS_MAX = 5_000;
@@ -75,10 +75,11 @@ class RoundTripSearch {
   private async flowsOf(partner: string, records: readonly string[]): Promise<readonly Row[]> {
     this.isComplete &&= this.stepsLeft-- > 0;
     if (!this.isComplete) return [];
-    const rows = await this.sql.query(
+    const rows = await queryNamed(
+      this.sql,
       `SELECT source, target, kind, partner, height FROM flows
-        WHERE ${this.search.from} IN (${records.map(() => "?").join()}) AND company = ? LIMIT ?`,
-      [...records, partner, this.rowsLeft + 1],
+        WHERE ${this.search.from} IN (:records) AND company = :partner LIMIT :limit`,
+      { records: listOf(records), partner, limit: this.rowsLeft + 1 },
     );
     this.rowsLeft -= rows.length;
     this.isComplete = this.rowsLeft >= 0;
@@ -96,11 +97,12 @@ export async function findRoundTrips(
   const { from, trades, wayBack, sign } = SEARCHES[direction];
   const search = new RoundTripSearch(sql, direction);
   for (const company of companies) {
-    const rows = await sql.query(
+    const rows = await queryNamed(
+      sql,
       `SELECT f.company, f.partner, MIN(${sign} * f.height) AS arrival FROM flows f
-        WHERE f.${from} = ? AND f.company = ? AND f.kind IN (?, ?)
+        WHERE f.${from} = :record AND f.company = :company AND f.kind IN (:trades)
         AND EXISTS (SELECT 1 FROM transfers t WHERE ${wayBack}) GROUP BY f.company, f.partner ORDER BY f.partner`,
-      [record, company, ...trades],
+      { record, company, trades: listOf(trades) },
     );
     for (const row of rows) if (!companies.includes(textIn(row, "partner"))) await search.follow(record, row);
   }

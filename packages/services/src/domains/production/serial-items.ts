@@ -18,7 +18,7 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
-import { numberIn, type Row, textIn } from "../../indexer/database.ts";
+import { numberIn, queryNamed, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
 import { findLotCondition, findMissingUnits } from "../../indexer/unaccounted.ts";
@@ -162,13 +162,15 @@ export class SerialItems {
   }
 
   private async lastExit(record: string, before?: Row): Promise<Row | undefined> {
-    const end = before
+    const [height, position] = before
       ? [numberIn(before, "height"), numberIn(before, "position")]
       : [Number.MAX_SAFE_INTEGER, 0];
-    const [exit] = await this.reader.sql.query(
-      `SELECT customer, target, time FROM serial_exits WHERE record = ? AND company = ? AND (height, position) < (?, ?)
+    const [exit] = await queryNamed(
+      this.reader.sql,
+      `SELECT customer, target, time FROM serial_exits
+        WHERE record = :record AND company = :company AND (height, position) < (:height, :position)
         ORDER BY height DESC, position DESC LIMIT 1`,
-      [record, accountText(this.company), ...end],
+      { record, company: accountText(this.company), height, position },
     );
     return exit;
   }

@@ -7,7 +7,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
-import { type Condition, type Row, textIn, unionOf } from "../../indexer/database.ts";
+import { bindNamed, type Condition, type Row, textIn, unionOf } from "../../indexer/database.ts";
 import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { accountText, storedId, versionText } from "../../indexer/ids.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
@@ -52,13 +52,13 @@ class SerialSearch {
 
   async searchNumbered(): Promise<void> {
     const { series, number } = splitSerial(this.serial);
-    const rows = await this.candidates([
-      "series = ? AND low BETWEEN ? AND ? AND high >= ?",
-      series,
-      number - PIECES_MAX,
-      number,
-      number,
-    ]);
+    const rows = await this.candidates(
+      bindNamed("series = :series AND low BETWEEN :lowest AND :number AND high >= :number", {
+        series,
+        lowest: number - PIECES_MAX,
+        number,
+      }),
+    );
     const unitRows = rows.filter((it) => it["batch"] === "");
     const lotRows = rows.filter((it) => it["batch"] !== "");
     for (const row of unitRows) {

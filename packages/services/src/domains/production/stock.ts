@@ -3,7 +3,15 @@
 import type { Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type StateView } from "@touchmark/state";
-import { allOf, marks, type Sql, textIn } from "../../indexer/database.ts";
+import {
+  allOf,
+  bindNamed,
+  type Condition,
+  marks,
+  queryNamed,
+  type Sql,
+  textIn,
+} from "../../indexer/database.ts";
 import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { nameKey } from "../../indexer/terms.ts";
@@ -23,27 +31,24 @@ export async function findStock(
   owner: Id<"acct">,
   { versions, batchNumber, status, range, after, limit }: StockQuery,
 ): Promise<Page<{ readonly id: Id<"lot">; readonly batchKey: string }>> {
-  const filters = Object.entries({
-    "owner = ?": accountText(owner),
-    "name_key = ?": batchNumber && nameKey(batchNumber),
-    "status = ?": status === "ANY" ? undefined : status,
-  }).flatMap(([test, value]) => (value === undefined ? [] : [{ test, values: [value] }]));
+  const filters: Condition[] = [["owner = ?", accountText(owner)]];
+  if (batchNumber !== undefined) filters.push(["name_key = ?", nameKey(batchNumber)]);
+  if (status !== "ANY") filters.push(["status = ?", status]);
   if (after !== undefined) {
     const [key = "", id = "~"] = after.split("-");
-    filters.push({ test: "(batch_key, id) > (?, ?)", values: [key, id] });
+    filters.push(["(batch_key, id) > (?, ?)", key, id]);
   }
   if (versions !== undefined) {
-    filters.push({
-      test: `version IN (${versions.map(() => "?").join(", ")})`,
-      values: versions.map((it) => idToText("vers", it)),
-    });
+    filters.push([`version IN (${marks(versions)})`, ...versions.map((it) => idToText("vers", it))]);
   }
 
-  const [created, ...bounds] = allOf(recordFilter("stock.id", range));
-  const rows = await sql.query(
-    `SELECT id, batch_key FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created}
-      ORDER BY batch_key, id LIMIT ?`,
-    [...filters.flatMap((it) => it.values), ...bounds, limit + 1],
+  const rows = await queryNamed(
+    sql,
+    "SELECT id, batch_key FROM stock WHERE :where ORDER BY batch_key, id LIMIT :limit",
+    {
+      where: allOf([...filters, ...recordFilter("stock.id", range)]),
+      limit: limit + 1,
+    },
   );
 
   const items = rows
@@ -94,16 +99,22 @@ export async function findSerialStock(
   { start, versions, limit }: SerialQuery,
   examinedMax = SERIALS_EXAMINED_MAX,
 ) {
-  const select = "SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?";
-  const find = (rest: string, ...values: readonly (string | number)[]) =>
-    sql.query(`${select} ${rest}`, [accountText(owner), start, ...values]);
-  if (versions.length === 0) return { rows: await find("ORDER BY stock_key LIMIT ?", limit), end: undefined };
-  const ends = (await find(`ORDER BY stock_key LIMIT 1 OFFSET ${examinedMax}`)).map((it) =>
-    textIn(it, "stock_key"),
+  const remaining = bindNamed(
+    "SELECT record, batch, series, stock_key FROM serials WHERE company = :company AND stock_key >= :start",
+    { company: accountText(owner), start },
   );
-  const filter = `${ends.length > 0 ? "AND stock_key < ?" : ""} AND version IN (${marks(versions)})`;
-  return {
-    rows: await find(`${filter} ORDER BY stock_key LIMIT ?`, ...ends, ...versions, limit),
-    end: ends[0],
-  };
+  const find = (filters: readonly Condition[]) =>
+    queryNamed(sql, ":remaining AND :where ORDER BY stock_key LIMIT :limit", {
+      remaining,
+      where: allOf(filters),
+      limit,
+    });
+  if (versions.length === 0) return { rows: await find([]), end: undefined };
+
+  const firstUnexamined = `:remaining ORDER BY stock_key LIMIT 1 OFFSET ${examinedMax}`;
+  const [row] = await queryNamed(sql, firstUnexamined, { remaining });
+  const end = row && textIn(row, "stock_key");
+
+  const examined: Condition[] = end === undefined ? [] : [["stock_key < ?", end]];
+  return { rows: await find([...examined, [`version IN (${marks(versions)})`, ...versions]]), end };
 }

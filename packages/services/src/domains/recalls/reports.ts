@@ -46,11 +46,12 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
-import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
+import { categoryOf, numberOf } from "../../indexer/compact-rows.ts";
 import {
-  type Condition,
+  bindNamed,
   numberIn,
   queryEach,
+  queryNamed,
   type Row,
   type Sql,
   textIn,
@@ -74,15 +75,15 @@ const LOCATIONS_EXAMINED_MAX = 50_000;
 const COUNTED_MAX = 10_000;
 
 const MARKED = `SELECT subject, outcome FROM recall_marks
-  WHERE party = ? AND recall = ? AND subject > ? AND subject < ? ORDER BY subject LIMIT ?`;
+  WHERE party = :party AND recall = :recall AND subject > :after AND subject < :before ORDER BY subject LIMIT :limit`;
 
 const SOLD = `SELECT DISTINCT t.record AS subject, m.outcome FROM transfers t CROSS JOIN recall_marks m
-  WHERE t.seller = ? AND m.subject = t.record AND m.recall = ? AND m.party = '${EVERY_PARTY}'
-  AND t.record > ? AND t.record < ? ORDER BY t.record LIMIT ?`;
+  WHERE t.seller = :party AND m.subject = t.record AND m.recall = :recall AND m.party = '${EVERY_PARTY}'
+  AND t.record > :after AND t.record < :before ORDER BY t.record LIMIT :limit`;
 
 function lotQueries(state: StateView, recall: Id<"rcll">, parties: readonly string[]): readonly string[] {
   if (state.get(recalls, recall)?.status !== "WITHDRAWN") return [MARKED, SOLD];
-  return [releasableLots(parties.includes(EVERY_PARTY) ? "c.party <> ?" : "c.party = ?")];
+  return [releasableLots(parties.includes(EVERY_PARTY) ? "c.party <> :party" : "c.party = :party")];
 }
 
 /** The records of one kind that the viewer made or holds, and the lots that it has sold. */
@@ -94,12 +95,17 @@ async function markedPage(
   parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY],
 ): Promise<Page<Row>> {
   if (parties.length === 0) return { items: [], next: undefined };
-  const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
+
+  const range = {
+    recall: idToText("rcll", recall),
+    after: after?.startsWith(kind) ? after : kind,
+    before: `${kind}2`,
+    limit: limit + 1,
+  };
   const selects = kind === "lot" ? lotQueries(state, recall, parties) : [MARKED];
-  const [union, ...parameters] = unionOf(
-    parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])),
-  );
-  const rows = await sql.query(`${union} ORDER BY subject LIMIT ?`, [...parameters, limit + 1]);
+  const union = unionOf(parties.flatMap((party) => selects.map((it) => bindNamed(it, { party, ...range }))));
+  const rows = await queryNamed(sql, ":union ORDER BY subject LIMIT :limit", { union, limit: limit + 1 });
+
   const last = rows.length > limit ? rows[limit - 1] : undefined;
   return { items: rows.slice(0, limit), next: last && textIn(last, "subject") };
 }
@@ -209,7 +215,8 @@ export async function findRecalledUnits(
 }
 
 const REQUESTED = `SELECT unit FROM remedy_steps
-  WHERE party = ? AND step = 'request' AND recall = ? AND unit > ? AND deadline >= ? ORDER BY unit LIMIT ?`;
+  WHERE party = :issuer AND step = 'request' AND recall = :recall AND unit > :after AND deadline >= :now
+  ORDER BY unit LIMIT :limit`;
 
 export async function findRefundRequests(
   { sql, state, viewer }: Reader,
@@ -219,13 +226,13 @@ export async function findRefundRequests(
 ): Promise<Page<Id<"unit">>> {
   const issuer = accountText(must(state.get(recalls, recall), "a recall").issuer);
   if (scopeOf(viewer, refundRequests)?.includes(issuer) === false) return { items: [], next: undefined };
-  const rows = await sql.query(REQUESTED, [
+  const rows = await queryNamed(sql, REQUESTED, {
     issuer,
-    idToText("rcll", recall),
+    recall: idToText("rcll", recall),
     after,
-    toMilliseconds(now),
-    limit + 1,
-  ]);
+    now: toMilliseconds(now),
+    limit: limit + 1,
+  });
   const ids = rows.slice(0, limit).map((it) => textIn(it, "unit"));
   return { items: ids.map((it) => storedId("unit", it)), next: rows.length > limit ? ids.at(-1) : undefined };
 }
@@ -243,13 +250,13 @@ async function overallRate({ sql, state, viewer }: Reader, recall: Id<"rcll">): 
   if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
 
   // "unit2" ends the range of the ids that start with "unit1".
-  const rows = await sql.query(MARKED, [
-    EVERY_PARTY,
-    idToText("rcll", recall),
-    "unit",
-    "unit2",
-    COUNTED_MAX + 1,
-  ]);
+  const rows = await queryNamed(sql, MARKED, {
+    party: EVERY_PARTY,
+    recall: idToText("rcll", recall),
+    after: "unit",
+    before: "unit2",
+    limit: COUNTED_MAX + 1,
+  });
   const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => it !== IN_PART);
   if (rows.length > COUNTED_MAX || outcomes.length === 0) return undefined;
 
@@ -287,18 +294,19 @@ function isOutside(market: string, country: string): boolean {
   );
 }
 
-const LAST_EXAMINED = `SELECT height, position FROM unit_locations WHERE (height, position) < (?, ?)
+const LAST_EXAMINED = `SELECT height, position FROM unit_locations WHERE (height, position) < (:height, :position)
   ORDER BY height DESC, position DESC LIMIT 1 OFFSET ${LOCATIONS_EXAMINED_MAX}`;
 
 /** Includes private designs, which the table `designs` lacks. */
 const OWN_DESIGNS = `SELECT (SELECT value FROM strings WHERE number = record) FROM party_rows
-  WHERE participant = ${NUMBER_OF}
+  WHERE participant = ${numberOf(":company")}
   AND category = (SELECT number FROM strings WHERE value = '${categoryOf("dsgn", "owner")}')`;
 
 const LOCATIONS = `SELECT l.*, u.market FROM unit_locations l JOIN units u ON u.id = l.unit
-  WHERE u.market IS NOT NULL AND (l.height, l.position) < (?, ?) AND (l.height, l.position) >= (?, ?)
-  AND (u.maker = ? OR u.version IN (SELECT v.id FROM versions v WHERE v.design IN (${OWN_DESIGNS})))
-  ORDER BY l.height DESC, l.position DESC LIMIT ?`;
+  WHERE u.market IS NOT NULL AND (l.height, l.position) < (:height, :position)
+  AND (l.height, l.position) >= (:endHeight, :endPosition)
+  AND (u.maker = :company OR u.version IN (SELECT v.id FROM versions v WHERE v.design IN (${OWN_DESIGNS})))
+  ORDER BY l.height DESC, l.position DESC LIMIT :limit`;
 
 export async function findDiversions(
   sql: Sql,
@@ -307,10 +315,17 @@ export async function findDiversions(
   { after, limit }: { readonly after: string | undefined; readonly limit: number },
 ): Promise<Page<Diversion>> {
   const [height, position] = after?.split("-").map(Number) ?? [Number.MAX_SAFE_INTEGER, 0];
-  const me = accountText(participant);
-  const [last] = await sql.query(LAST_EXAMINED, [height, position]);
+  const [last] = await queryNamed(sql, LAST_EXAMINED, { height, position });
   const end = last && [numberIn(last, "height"), numberIn(last, "position")];
-  const rows = await sql.query(LOCATIONS, [height, position, ...(end ?? [0, 0]), me, me, CANDIDATES_MAX + 1]);
+  const [endHeight, endPosition] = end ?? [0, 0];
+  const rows = await queryNamed(sql, LOCATIONS, {
+    height,
+    position,
+    endHeight,
+    endPosition,
+    company: accountText(participant),
+    limit: CANDIDATES_MAX + 1,
+  });
 
   const items: Diversion[] = [];
   for (const [at, row] of rows.entries()) {

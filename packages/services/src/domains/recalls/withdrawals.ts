@@ -1,7 +1,7 @@
 /** RC-32: a withdrawal removes its marks, so only its events show which holders must learn of it. */
 import { DAY, type Id, idToText, MILLISECOND } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
-import type { Row } from "../../indexer/database.ts";
+import { bindNamed, type Row } from "../../indexer/database.ts";
 import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
@@ -53,16 +53,16 @@ const IS_RELEASABLE = `s.status = 'QUARANTINED' AND NOT (${IS_HELD_SINCE_DESPATC
   AND NOT EXISTS (SELECT 1 FROM recall_marks m WHERE m.subject = c.subject)
   AND NOT EXISTS (SELECT 1 FROM quarantines q WHERE q.lot = c.subject AND q.height > c.height)`;
 
-/** Takes a party, a recall, the bounds of the ids and a limit. `party` is the condition on the first of these. */
+/** `party` is the condition on the parameter `:party`. */
 export function releasableLots(party: string): string {
   return `SELECT DISTINCT c.subject, s.status AS outcome FROM cleared_marks c CROSS JOIN stock s
-    WHERE ${party} AND c.recall = ? AND c.subject > ? AND c.subject < ? AND ${IS_IN_STOCK} AND ${IS_RELEASABLE}
-    ORDER BY c.subject LIMIT ?`;
+    WHERE ${party} AND c.recall = :recall AND c.subject > :after AND c.subject < :before
+    AND ${IS_IN_STOCK} AND ${IS_RELEASABLE} ORDER BY c.subject LIMIT :limit`;
 }
 
-/** Takes a party and a time. The party still holds goods that the recall has cleared since then. */
+/** The party still holds goods that the recall has cleared after the time `:since`. */
 const RECENTLY_CLEARED = `SELECT 1 FROM cleared_marks c LEFT JOIN stock s ON ${IS_IN_STOCK}
-  WHERE c.party = ? AND c.recall = found.id AND c.time > ? AND (s.id IS NOT NULL OR c.subject > 'unit')`;
+  WHERE c.party = :party AND c.recall = found.id AND c.time > :since AND (s.id IS NOT NULL OR c.subject > 'unit')`;
 
 const FINDINGS = `(${RECENTLY_CLEARED} LIMIT 1) AS is_recent,
   (${RECENTLY_CLEARED} AND ${IS_RELEASABLE} LIMIT 1) AS is_releasable`;
@@ -93,7 +93,7 @@ export const WITHDRAWAL_SOURCE = tableSource("rcll", {
   select({ acting, now }) {
     const party = accountText(acting);
     const since = toMilliseconds(now) - NOTICE_DAYS * Number(DAY / MILLISECOND);
-    return [FINDINGS, party, since, party, since];
+    return bindNamed(FINDINGS, { party, since });
   },
   entries: withdrawalEntries,
 });

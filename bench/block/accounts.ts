@@ -9,8 +9,12 @@ import { localDisk } from "@touchmark/node/storage/disk";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "@touchmark/node/storage/page-files";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { buildTree, headWrite, savedTreeWrite, type Write } from "@touchmark/state";
-import { Senders } from "../block/senders.ts";
 import { ACCOUNT_ENTRIES, KEYS_PER_ACCOUNT } from "../micro/ledger.ts";
+import { Senders } from "./senders.ts";
+
+/** The sizes of the state, in entries, that the targets compare with. */
+export const SMALL_STATE = 10_000;
+export const MEDIUM_STATE = 1_000_000;
 
 /** More than a measurement has transactions, so that no sender of a large state sends twice. */
 const SENDERS_MAX = 200_000;
