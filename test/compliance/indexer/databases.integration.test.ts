@@ -22,6 +22,7 @@ import {
 } from "./indexing-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
+import { missingGoodsSuite } from "./missing-goods-suite.ts";
 import { productionSuite } from "./production-suite.ts";
 import { rebuildSuite } from "./rebuild-suite.ts";
 import { recallSuite } from "./recall-suite.ts";
@@ -79,6 +80,7 @@ describe("PostgreSQL", () => {
   productionSuite(newPostgres);
   listSuite(newPostgres);
   maintenanceSuite(newPostgres);
+  missingGoodsSuite(newPostgres);
   recallSuite(newPostgres);
   largeListSuite(newPostgres);
   dashboardSuite(newPostgres);

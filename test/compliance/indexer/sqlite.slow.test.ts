@@ -9,6 +9,7 @@ import { inboxSuite } from "./inbox-suite.ts";
 import { indexingSuite, startNode, story } from "./indexing-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
+import { missingGoodsSuite } from "./missing-goods-suite.ts";
 import { productionSuite } from "./production-suite.ts";
 import { rebuildSuite } from "./rebuild-suite.ts";
 import { RECALL_UNITS, recallSuite } from "./recall-suite.ts";
@@ -21,6 +22,7 @@ describe("the catalogue", () => catalogueSuite(newSqlite));
 describe("production", () => productionSuite(newSqlite));
 describe("record search", () => listSuite(newSqlite));
 describe("maintenance", () => maintenanceSuite(newSqlite));
+describe("missing goods", () => missingGoodsSuite(newSqlite));
 describe("RC-31 RC-32 recalls", () =>
   recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
 describe("large lists", () => largeListSuite(newSqlite));
