@@ -1,7 +1,7 @@
 /** Tests of the queries about goods that a receipt reported missing. They run on both databases. */
 import { idToText } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { findMissingUnits, findUnaccounted, findUnchecked } from "@touchmark/services/indexer/unaccounted";
+import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import { idIn } from "../../../packages/state/test/modules/certification/world.ts";
 import { difference } from "../../../packages/state/test/modules/purchasing/purchasing-fixture.ts";
@@ -26,7 +26,12 @@ export function missingGoodsSuite(database: NewDatabase): void {
     const proposal = it.adjustment(shipment, 4, { purpose: "raise" });
     it.mustSend("Cy", it.receiveOp(proposal, difference({ rejected: 4 })));
     const proposed = it.lotsOf(proposal).id;
-    const found = idIn(it.mustSend("Mia", { kind: "lot.split", lot, quantities: [1] }), "lot.split", "lot", "part");
+    const found = idIn(
+      it.mustSend("Mia", { kind: "lot.split", lot, quantities: [1] }),
+      "lot.split",
+      "lot",
+      "part",
+    );
     it.mustSend("Mia", { kind: "lot.lose", lot, quantity: 2 });
 
     const unit = it.liveUnit();

@@ -16,7 +16,8 @@ export async function spellingsOf(
     const test: Condition = pattern === undefined ? ["1 = 1"] : matches(sql.dialect, "word", `^${pattern}`);
     const rows = await queryNamed(
       sql,
-      `SELECT word FROM (SELECT word FROM design_words WHERE word >= :prefix AND word < :end ORDER BY word LIMIT :examined) w
+      `SELECT word
+       FROM (SELECT word FROM design_words WHERE word >= :prefix AND word < :end ORDER BY word LIMIT :examined) w
        WHERE :test ORDER BY length(word), word LIMIT :limit`,
       {
         prefix,
