@@ -338,6 +338,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     throw new UsageError("--html requires a file name.");
   return {
     command,
+    isSelected: command.kind === "suites" ? command.isWanted : () => true,
     html,
     protocol,
     json: values.json === true,

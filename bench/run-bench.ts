@@ -4,8 +4,8 @@ import { type Bench, describeFigures, type Figure, type Measured, namesOf, SKIPP
 import { Progress } from "./progress.ts";
 import type { Settings } from "./settings.ts";
 
-function wantedFigures({ kinds }: Bench, { command }: Settings): readonly string[] {
-  const selected = command.kind === "suites" ? kinds.filter((it) => command.isWanted(it.bench)) : kinds;
+function wantedFigures({ kinds }: Bench, { isSelected }: Settings): readonly string[] {
+  const selected = kinds.filter((it) => isSelected(it.bench));
   return namesOf(selected.some((it) => it.coversAllSteps) ? kinds : selected);
 }
 

@@ -1,8 +1,10 @@
 import type { Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 
-/** The options that do not depend on the command. `options.ts` imports the commands, so they cannot import it. */
+/** The options that the commands read. `options.ts` imports the commands, so they cannot import it. */
 export interface Settings {
+  /** Whether the user asked for a figure. Only a run of suites leaves any out. */
+  readonly isSelected: (name: string) => boolean;
   readonly json: boolean;
   /** The path of the HTML report. */
   readonly html: string | undefined;

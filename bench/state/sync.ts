@@ -6,6 +6,7 @@ import { assert } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import type { TestNetwork } from "../../test/support/network.ts";
 import { makeUnit, passportAt } from "../../test/support/network-unit.ts";
+import { Accounts, SMALL_STATE } from "../block/accounts.ts";
 import {
   type Bench,
   type Context,
@@ -18,8 +19,6 @@ import { Load } from "../net/load.ts";
 import { sendSteadily } from "../net/outage.ts";
 import { metricsOf, viewChangesKind, withViewChanges } from "../net/view-changes.ts";
 import { until } from "../until.ts";
-import { Accounts } from "./accounts.ts";
-import { SMALL_STATE } from "./state.ts";
 
 const ENTRIES = 5_000_000;
 /** Five indexes that scan the state would take most of a small host. */
