@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { propertiesOf } from "@touchmark/core";
-import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
+import { csvLines, formatNumber, linePlot } from "@touchmark/report";
 import {
   type Calibration,
   type CurvePoint,
