@@ -9,9 +9,8 @@
  *   height has reached its `validUntil`, and no later block can include it.
  * - TTL: the longest time for which a transaction is valid. It bounds the blocks that can contain the transaction.
  *
- * A past transaction is either final or expired. Reporting it as expired needs evidence that no block contains it: the
- * node must have every block of its validity period (`coversValidity`), and a miss in the txid index must be confirmed
- * (`confirmsExpiry`).
+ * A past transaction is either final or expired. Reporting it as expired needs evidence that no block contains it.
+ * `checkExpiry` requires that the node has every block of its validity period, and confirms a miss in the txid index.
  *
  * What must stay true:
  * - The final height never decreases while this thread runs. After a crash, the node can start from a lower one.
@@ -165,7 +164,7 @@ export class FinalityTracker {
   }
 
   /** True if the node has every block that could contain a transaction with this `validUntil`. */
-  coversValidity(validUntil: Nanos): boolean {
+  private coversValidity(validUntil: Nanos): boolean {
     const { prunedUntil } = this;
     return prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
   }
@@ -175,10 +174,14 @@ export class FinalityTracker {
     return !this.txids.excludes(transaction, this.finalHeight);
   }
 
-  /** N-405: For a past transaction that the txid index does not have. False if the node is too busy to check. */
-  confirmsExpiry(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
+  /** N-405: For a past transaction that the txid index does not have. "busy" if the node cannot check now. */
+  checkExpiry(transaction: Pick<Transaction, "txid" | "validUntil">): "expired" | "pruned" | "busy" {
     const { txid, validUntil } = transaction;
-    return !this.mayBeFinal(transaction) || this.expiry.confirm(txid, validUntil, this.finalHeight);
+    // N-49: Pruning also deletes index entries, so the transaction may have executed.
+    if (!this.coversValidity(validUntil)) return "pruned";
+
+    if (!this.mayBeFinal(transaction)) return "expired";
+    return this.expiry.confirm(txid, validUntil, this.finalHeight) ? "expired" : "busy";
   }
 
   certificate(height: Height): Promise<FinalityCertificate | undefined> {

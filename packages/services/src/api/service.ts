@@ -15,8 +15,8 @@
  * - There is one result for each transaction, in the order of the request.
  * - Sending the same bytes again is safe. A transaction that is already final gets its stored outcome.
  * - Only a final block gives an outcome. A block that is only executed has a result that no quorum has confirmed.
- * - "Expired" tells a client that it can sign a replacement, so a wrong one could make it pay twice. If the mempool
- *   rejects a transaction as too old, and a pruned block could contain it, the result is OUTCOME_PRUNED instead.
+ * - "Expired" tells a client that it can sign a replacement, so a wrong one could make it pay twice. If a pruned
+ *   block could contain the transaction, the result is a rejection with OUTCOME_PRUNED instead.
  * - A wait for finality starts before the transactions go to the mempool, or it could miss their block.
  */
 import {
@@ -187,10 +187,7 @@ export class Service {
         validUntil !== undefined &&
         this.finality.isPast(validUntil)
       ) {
-        if (this.finality.coversValidity(validUntil)) {
-          return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid, validUntil);
-        }
-        return this.rejectionOf(txid, validUntil, "OUTCOME_PRUNED");
+        return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid, validUntil);
       }
       return this.rejectionOf(txid, validUntil, admission.code);
     }
@@ -265,9 +262,12 @@ export class Service {
       : undefined;
   }
 
-  /** O-2: Remembers that the transaction expired, so that later lookups do not report "not found". */
+  /** O-2: Confirms the expiry and remembers it, so that later lookups do not report "not found". */
   private markExpired(txid: Txid, validUntil: Nanos): BatchItem {
-    if (!this.finality.confirmsExpiry({ txid, validUntil })) return BUSY;
+    const expiry = this.finality.checkExpiry({ txid, validUntil });
+    if (expiry === "busy") return BUSY;
+    if (expiry === "pruned") return this.rejectionOf(txid, validUntil, "OUTCOME_PRUNED");
+
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);
     this.expired.add(bytesToKey(txid));

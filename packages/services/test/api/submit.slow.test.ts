@@ -1,5 +1,5 @@
 import { bytesToHex, must, packList } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { advanceTime, call, hexTxid, payment, post, postJson, problem, startNode } from "./node.ts";
 
 const SUBMIT = "/v1/transactions";
@@ -59,6 +59,24 @@ test("N-71 a transaction that misses its validity period is expired for waiting 
   loop.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
   expect(await post(url, SUBMIT, bytes)).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
+});
+
+test("N-49 a transaction that may be in a pruned block is never reported as expired", async () => {
+  const { loop, url, chain } = await startNode();
+  const bytes = payment(loop);
+  const waiting = post(url, `${SUBMIT}?wait=final`, bytes);
+  await expect.poll(() => loop.waiting.size).toBe(1);
+
+  // The node prunes the first part of the validity period.
+  const firstKept = await advanceTime(loop, 30);
+  vi.spyOn(chain, "first", "get").mockReturnValue(firstKept);
+  await advanceTime(loop, 60);
+
+  const pruned = { body: { code: "OUTCOME_PRUNED", mayExecute: true } };
+  expect(await waiting).toMatchObject(pruned);
+  expect(await problem(call(url, `${SUBMIT}/${hexTxid(bytes)}`))).toBe("404 TRANSACTION_NOT_FOUND");
+  loop.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
+  expect(await post(url, SUBMIT, bytes)).toMatchObject(pruned);
 });
 
 test("N-71 a transaction that is ordered too late is expired", async () => {

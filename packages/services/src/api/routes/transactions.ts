@@ -93,14 +93,21 @@ function includedResponse(
   return { ...common, status: statusOfCode(receipt.refusal?.code), failure, events };
 }
 
-/** The response for a transaction that is in no block. */
+/** The response for a transaction that is in no stored block. */
 function pendingResponse(service: Service, txid: Txid): TransactionResponse {
   const bytes = service.received.get(txid);
   const transaction = bytes && service.decode(bytes);
   const isExpired =
     transaction === undefined ? service.isExpired(txid) : service.finality.isPast(transaction.validUntil);
   if (transaction === undefined && !isExpired) throw new Problem("TRANSACTION_NOT_FOUND");
-  if (transaction !== undefined && isExpired && !service.finality.confirmsExpiry(transaction)) throw busy();
+
+  if (transaction !== undefined && isExpired) {
+    const expiry = service.finality.checkExpiry(transaction);
+    if (expiry === "busy") throw busy();
+    // N-49: the transaction may have executed. Every transaction of a pruned block gets this answer.
+    if (expiry === "pruned") throw new Problem("TRANSACTION_NOT_FOUND");
+  }
+
   const timestamps = service.chain.timestamps(txid);
   return {
     txid,
