@@ -2,9 +2,10 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { Api, op } from "@touchmark/client";
-import { encode, type Id, isRejection, must, Quantity, toId } from "@touchmark/core";
+import { Amount, encode, type Id, isRejection, must, Quantity, toId } from "@touchmark/core";
 import {
   decodeTransaction,
+  designVersions,
   envelopeSchema,
   type Keyspace,
   type MemoryStore,
@@ -119,5 +120,25 @@ test("neither a requester's text nor a node's denial makes a request look like a
   client.denied.add(publicLots);
   const denied = (await describe()).join("\n");
   expect(denied).toContain("Write off 44900000 (unknown unit)");
+  expect(denied).toContain("a unit or a currency is unknown");
+});
+
+function createdPurchase() {
+  for (const chain of CHAINS) {
+    for (const { client, operation, isValid } of operationsIn(chain)) {
+      if (isValid && operation.kind === "purchase.create") return { client, operation };
+    }
+  }
+  throw new Error("no recorded chain creates a purchase order");
+}
+
+test("a price is not shown per piece if the node denies the record that gives its unit", async () => {
+  const { client, operation } = createdPurchase();
+  const price = { amount: Amount.of(1_250), per: 1_000_000, vatBps: undefined };
+  const priced = { ...operation, lines: operation.lines.map((it) => ({ ...it, price })) };
+  client.denied.add(designVersions);
+
+  const denied = (await describeOperations(client, [priced])).flatMap(summaryLines).join("\n");
+  expect(denied).toMatch(/price 12\.50\s\w+ per 1000000 \(unknown unit\) incl\. VAT/);
   expect(denied).toContain("a unit or a currency is unknown");
 });

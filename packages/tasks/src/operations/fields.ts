@@ -285,7 +285,8 @@ export class FieldWriter {
   }
 
   private async unitPrice(value: unknown, scope: Scope): Promise<string> {
-    const unit = (await unitOf(this.subjects, scope)) ?? "pcs";
+    const unit = await unitOf(this.subjects, scope);
+    this.hasGaps ||= unit === undefined;
     return describePrice(Object(value), await this.currency(scope), unit);
   }
 

@@ -63,15 +63,21 @@ export function unitPriceEntry(
 }
 
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */
-function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
+function formatUnitPrice(
+  { amount, per }: UnitPrice,
+  currency: CurrencyFormat,
+  unit: string | undefined,
+): string {
+  if (unit === undefined) return `${formatMoney(amount, currency)} per ${per} (unknown unit)`;
+
   const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];
   if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatQuantity(per, unit)}`;
   const price = formatMoney(amount, { ...currency, decimals: currency.decimals + zeros.length });
   return formatUnit(unit) === "pcs" ? price : `${price} per ${formatUnit(unit)}`;
 }
 
-/** For example "8.40 EUR + 19% VAT" or "12.50 EUR per kg incl. VAT". */
-export function describePrice(price: UnitPrice, currency: CurrencyFormat, unit: string): string {
+/** For example "8.40 EUR + 19% VAT" or "12.50 EUR per kg incl. VAT". `unit` is undefined if it is unknown. */
+export function describePrice(price: UnitPrice, currency: CurrencyFormat, unit: string | undefined): string {
   const vat = price.vatBps === undefined ? WITH_VAT : `+ ${formatShare(price.vatBps)} VAT`;
   return `${formatUnitPrice(price, currency, unit)} ${vat}`;
 }
