@@ -38,6 +38,7 @@ export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, type LaterVersion, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
+export { chunksOf } from "./http/stream-chunks.ts";
 export { UPGRADE_PAUSE_MS_MAX, type UpgradePauseOptions } from "./http/upgrade-pause.ts";
 export { currentNodeApi } from "./light/current-node-api.ts";
 export { NodeSelector } from "./light/node-selector.ts";

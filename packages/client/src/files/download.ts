@@ -2,6 +2,7 @@ import { equalBytes, idToText, portableHasher } from "@touchmark/core";
 import type { LightErrorCode } from "@touchmark/light";
 import { ClientError, ContentError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
+import { chunksOf } from "../http/stream-chunks.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 
@@ -47,7 +48,7 @@ async function* verifiedChunks(
 ): AsyncGenerator<Uint8Array> {
   const hash = (options.hasher ?? portableHasher).createSha256();
   let offset = 0;
-  for await (const chunk of options.saved?.stream(0) ?? []) {
+  for await (const chunk of chunksOf(options.saved?.stream(0) ?? null)) {
     hash.update(chunk);
     offset += chunk.length;
   }
@@ -109,7 +110,7 @@ async function* responseChunks(
   let body: ReadableStream<Uint8Array> | undefined;
   try {
     body = await api.fileContent(id, offset, signal);
-    for await (const chunk of body) {
+    for await (const chunk of chunksOf(body)) {
       if (chunk.length === 0) continue;
       clearTimeout(timer);
       yield chunk;

@@ -1,4 +1,5 @@
 import { concatBytes, type Digest, portableHasher } from "@touchmark/core";
+import { chunksOf } from "../http/stream-chunks.ts";
 
 /** Bytes that can be read repeatedly, from any offset, without holding them in memory. */
 export interface FileSource {
@@ -18,14 +19,16 @@ export function bytesSource(bytes: Uint8Array): FileSource {
 /** The SHA-256 of all bytes. */
 export async function digestOfSource(source: FileSource, hasher = portableHasher): Promise<Digest> {
   const hash = hasher.createSha256();
-  for await (const chunk of source.stream(0)) hash.update(chunk);
+  for await (const chunk of chunksOf(source.stream(0))) hash.update(chunk);
   return hash.digest();
 }
 
 /** Collects a stream in memory. The caller must know that it is small. */
-export async function readAllBytes(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+export async function readAllBytes(
+  stream: ReadableStream<Uint8Array> | AsyncIterable<Uint8Array>,
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
-  for await (const chunk of stream) chunks.push(chunk);
+  for await (const chunk of "getReader" in stream ? chunksOf(stream) : stream) chunks.push(chunk);
   return concatBytes(...chunks);
 }
 

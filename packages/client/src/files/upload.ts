@@ -3,6 +3,7 @@ import { idToText, portableHasher } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/light";
 import { ApiError, ClientError, ContentError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
+import { chunksOf } from "../http/stream-chunks.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 
@@ -48,7 +49,7 @@ export async function uploadFile(
   async function sendRest(): Promise<boolean> {
     let { received, isStored } = await send(0, new Uint8Array(0));
     if (isStored || received >= file.size) return isStored;
-    for await (const bytes of chunksOf(source.stream(received))) {
+    for await (const bytes of uploadChunksOf(source.stream(received))) {
       const expected = received + bytes.length;
       ({ received, isStored } = await send(received, bytes));
       if (isStored || received !== expected) return isStored;
@@ -71,10 +72,10 @@ export async function uploadFile(
 }
 
 /** Regroups a stream into full chunks. Each chunk is valid only until the next one is requested. */
-async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* uploadChunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
   const buffer = new Uint8Array(UPLOAD_CHUNK_BYTES);
   let length = 0;
-  for await (let part of stream) {
+  for await (let part of chunksOf(stream)) {
     while (part.length > 0) {
       const taken = part.subarray(0, buffer.length - length);
       buffer.set(taken, length);

@@ -76,7 +76,6 @@ import { Combiner } from "./combiner.ts";
 import { withoutUnknownKinds } from "./custom-kinds.ts";
 import {
   type CallOptions,
-  chunksOf,
   LightApi,
   type LightApiOptions,
   type OpenResponse,
@@ -87,6 +86,7 @@ import {
 } from "./light-api.ts";
 import { fromResponseJson } from "./response-json.ts";
 import { SseError, SseParser } from "./sse.ts";
+import { chunksOf } from "./stream-chunks.ts";
 
 export interface ApiOptions extends LightApiOptions {
   /** The timeout for requests that wait for finality. */

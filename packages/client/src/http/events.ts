@@ -11,6 +11,7 @@ import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 import { withoutUnknownEvent } from "./custom-kinds.ts";
 import { fromResponseJson } from "./response-json.ts";
 import { SseError, type SseEvent, SseParser } from "./sse.ts";
+import { chunksOf } from "./stream-chunks.ts";
 
 export interface FeedOptions {
   /** The nodes in order of preference. After a failure the feed resumes on the next one. */
@@ -188,7 +189,7 @@ async function* readConnection(
   try {
     const body = await api.feed(feed.cursor, AbortSignal.any([signal, idle.signal]));
     const parser = new SseParser();
-    for await (const bytes of body) {
+    for await (const bytes of chunksOf(body)) {
       clearTimeout(timer);
       for (const raw of parser.push(bytes)) {
         const event = feed.accept(raw);

@@ -28,6 +28,7 @@ import { LEDGER_VERSION, type PieceToken, tokenToText } from "@touchmark/state";
 import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
 import { discard, type FetchResponse } from "./authorizer.ts";
 import { fromResponseJson } from "./response-json.ts";
+import { chunksOf } from "./stream-chunks.ts";
 import { UpgradePause, type UpgradePauseOptions } from "./upgrade-pause.ts";
 
 interface FetchOptions {
@@ -355,18 +356,6 @@ export class LightApi {
 
   protected malformed(detail: string, cause?: unknown): ClientError {
     return new ClientError("RESPONSE_MALFORMED", this.url, detail, { cause });
-  }
-}
-
-/** Safari cannot iterate over a stream. Leaving the loop early cancels the transfer. */
-export async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<Uint8Array> {
-  if (body === null) return;
-  const reader = body.getReader();
-  try {
-    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
-  } finally {
-    // A stream that failed has already thrown its error from `read`.
-    await reader.cancel().catch(() => undefined);
   }
 }
 

@@ -2,7 +2,8 @@
 import { concatBytes, equalBytes, idToText, portableHasher } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
 import { ApiError, ClientError, ContentError } from "../errors.ts";
-import { chunksOf, type LightApi } from "../http/light-api.ts";
+import type { LightApi } from "../http/light-api.ts";
+import { chunksOf } from "../http/stream-chunks.ts";
 
 const DOWNLOAD_TIMEOUT_MS = 30_000;
 

@@ -1,5 +1,5 @@
 /** N-604: `did:web` identifiers and their documents, with Ed25519 keys. */
-import { InputError } from "@touchmark/client";
+import { chunksOf, InputError } from "@touchmark/client";
 import { type Json, parseJson } from "@touchmark/core";
 import { base64url, calculateJwkThumbprint } from "jose";
 import { field, itemsOf } from "./json.ts";
@@ -91,7 +91,7 @@ async function readText(body: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
   let length = 0;
-  for await (const chunk of body) {
+  for await (const chunk of chunksOf(body)) {
     length += chunk.length;
     if (length > DID_DOCUMENT_BYTES_MAX) throw new Error(`it is larger than ${DID_DOCUMENT_BYTES_MAX} bytes`);
     text += decoder.decode(chunk, { stream: true });

@@ -15,6 +15,10 @@ const IDLE_PAGE = "/unknown";
 /** The node serves the passport as a separate document. */
 const PASSPORT_PATH = /^\/(?:p|01)\//;
 const NEXT_FRAME = "new Promise((resolve) => requestAnimationFrame(resolve))";
+/** Safari before version 27 lacks these, so the app must work without them. */
+const REMOVE_STREAM_ITERATION = `delete ReadableStream.prototype[Symbol.asyncIterator];
+  delete ReadableStream.prototype.values;
+  delete ReadableStream.from;`;
 
 export const DESKTOP = { width: 1_280, height: 860 };
 export const PHONE = { width: 390, height: 844 };
@@ -30,6 +34,7 @@ async function newTab(origin: string): Promise<Page> {
   const options = { baseURL: origin, viewport: DESKTOP, timezoneId: "UTC", reducedMotion: "reduce" } as const;
   const context = await (await browser).newContext(options);
   context.setDefaultTimeout(TIMEOUT_MS);
+  await context.addInitScript(REMOVE_STREAM_ITERATION);
   watchForProblems(context);
   return await context.newPage();
 }

@@ -1,4 +1,5 @@
 import { concatBytes } from "@touchmark/core";
+import { chunksOf } from "../../http/stream-chunks.ts";
 import type { FileSource } from "../file-source.ts";
 
 /** Reads `length` bytes, or fewer at the end of the file. */
@@ -6,7 +7,7 @@ export async function readRange(source: FileSource, offset: number, length: numb
   const parts: Uint8Array[] = [];
   let missing = Math.min(length, source.size - offset);
   if (missing <= 0) return new Uint8Array();
-  for await (const chunk of source.stream(offset)) {
+  for await (const chunk of chunksOf(source.stream(offset))) {
     parts.push(chunk.subarray(0, missing));
     missing -= chunk.length;
     if (missing <= 0) break;

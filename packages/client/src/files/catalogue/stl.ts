@@ -1,5 +1,6 @@
 /** Reads ASCII and binary STL as a stream. STL states no unit. */
 import { concatBytes } from "@touchmark/core";
+import { chunksOf } from "../../http/stream-chunks.ts";
 import type { FileSource } from "../file-source.ts";
 import { type MeasuredModel, Measurer } from "./geometry.ts";
 import type { Point } from "./mesh.ts";
@@ -52,7 +53,7 @@ class StlMesh extends Measurer {
 
 async function readBinary(source: FileSource, mesh: StlMesh): Promise<void> {
   let rest: Uint8Array = new Uint8Array();
-  for await (const chunk of source.stream(HEADER_BYTES)) {
+  for await (const chunk of chunksOf(source.stream(HEADER_BYTES))) {
     const bytes = concatBytes(rest, chunk);
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     const pointAt = (offset: number): Point => [
@@ -73,7 +74,7 @@ async function readAscii(source: FileSource, mesh: StlMesh): Promise<void> {
   const decoder = new TextDecoder();
   const parser = new AsciiParser(mesh);
   let rest = "";
-  for await (const chunk of source.stream(0)) {
+  for await (const chunk of chunksOf(source.stream(0))) {
     // A carriage return at the end of a chunk may be the first half of a line ending.
     const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r\n|\n|\r(?!$)/);
     rest = lines.pop() ?? "";

@@ -1,6 +1,6 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import { ClientError, ContentError } from "@touchmark/client";
+import { ClientError, ContentError, chunksOf } from "@touchmark/client";
 import {
   bytesSource,
   decryptStream,
@@ -162,7 +162,7 @@ async function downloadToSpool(
     const api = apis[(attempt - 1) % apis.length] ?? client.api;
     const options = { saved: await spool.read(name), hasher, signal, onProgress };
     try {
-      await spool.append(name, downloadFile(api, { id, digest, size }, options));
+      await spool.append(name, chunksOf(downloadFile(api, { id, digest, size }, options)));
       return;
     } catch (error) {
       const isCorrupt = error instanceof ClientError && error.code === "FILE_CORRUPT";
@@ -193,11 +193,11 @@ async function withStoredBytes<T>(
 /** Checks the spooled bytes again, because another process that fetches the same file shares the entry. */
 async function* checked(
   client: TaskClient,
-  bytes: AsyncIterable<Uint8Array>,
+  bytes: ReadableStream<Uint8Array>,
   { id, record }: FileRef,
 ): AsyncGenerator<Uint8Array> {
   const hash = client.hasher.createSha256();
-  for await (const chunk of bytes) {
+  for await (const chunk of chunksOf(bytes)) {
     hash.update(chunk);
     yield chunk;
   }
@@ -218,7 +218,7 @@ async function* verifiedPlaintext(
   const hash = client.hasher.createSha256();
   let done = 0;
   try {
-    for await (const chunk of await decryptStream(stored.stream(0), key)) {
+    for await (const chunk of chunksOf(await decryptStream(stored.stream(0), key))) {
       client.checkAborted();
       hash.update(chunk);
       done += chunk.length;

@@ -20,7 +20,7 @@
  *   would have a `plainDigest` that no reader could match.
  */
 
-import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
+import { chunksOf, InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import {
   digestOfSource,
   encryptOwnerCopy,
@@ -230,7 +230,7 @@ async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uin
   });
   async function* ciphertext(): AsyncGenerator<Uint8Array> {
     const plaintext = source.stream(0).pipeThrough(hashPlaintext);
-    for await (const chunk of await encryptStream(plaintext, publicKey)) {
+    for await (const chunk of chunksOf(await encryptStream(plaintext, publicKey))) {
       client.checkAborted();
       encrypted.update(chunk);
       size += chunk.length;
