@@ -276,7 +276,8 @@ export class FieldWriter {
   }
 
   private async unitPrice(price: UnitPrice, scope: Scope): Promise<string> {
-    const unit = (await unitOf(this.subjects, scope)) ?? "pcs";
+    const unit = await unitOf(this.subjects, scope);
+    this.hasGaps ||= unit === undefined;
     return describePrice(price, await this.currency(scope), unit);
   }
 
