@@ -6,7 +6,7 @@ import { describeOperations, operationTitle } from "@touchmark/tasks/internal/op
 import { expect, test, vi } from "vitest";
 import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";
 import { SAMPLE_TIME, sampleId } from "../../packages/state/test/wire/samples/sample.ts";
-import { offlineClient } from "../../packages/tasks/test/offline-client.ts";
+import { offlineClient } from "../support/offline-client.ts";
 import { toOp } from "../support/operations.ts";
 
 /** Field names, statuses and cryptography, which only a specification mentions. */

@@ -47,7 +47,7 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName | "design" | "production
   },
   dispute: async (program, { sessionOf, disabled }) => {
     const { addDisputeCommands } = await import("./views/disputes.ts");
-    await addDisputeCommands(program, sessionOf, disabled);
+    await addDisputeCommands(program, sessionOf, { disabled, beta: BETA_DOMAINS });
   },
   design: async (program, { sessionOf }) => {
     const { loadSharedReads } = await import("@touchmark/tasks/internal/views");

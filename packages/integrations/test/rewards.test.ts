@@ -1,7 +1,7 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
 import { rewardClaims } from "@touchmark/state/rewards";
 import { expect, test } from "vitest";
-import { offlineClient } from "../../tasks/test/offline-client.ts";
+import { offlineClient } from "../../../test/support/offline-client.ts";
 import { outputOf } from "../src/tasks/output.ts";
 
 test("a reward claim has a decimal amount in its programme's currency, and none if that is unknown", async () => {

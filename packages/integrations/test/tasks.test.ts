@@ -4,7 +4,7 @@ import { bids } from "@touchmark/state";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
 import { expect, test } from "vitest";
-import { offlineClient } from "../../tasks/test/offline-client.ts";
+import { offlineClient } from "../../../test/support/offline-client.ts";
 import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";

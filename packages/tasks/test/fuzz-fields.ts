@@ -3,12 +3,12 @@ import { InputError } from "@touchmark/client";
 import { type Prng, utf8ToBytes } from "@touchmark/core";
 import { loadAllTasks } from "../../../test/support/all-tasks.ts";
 import { jsonFile, parser, randomJson, type Target } from "../../../test/support/fuzz/target.ts";
+import { offlineClient } from "../../../test/support/offline-client.ts";
 import { networkSchema, parseNetworkFile } from "../src/domains/governance/network-file.ts";
 import { founderFile, parseFounderRequest, requestFile } from "../src/domains/governance/operator-request.ts";
 import { parseReadings, signedReadingSchema } from "../src/domains/service/meters.ts";
 import { keyRequestSchema, parseKeyRequest } from "../src/fields/key-requests.ts";
 import type { FieldContext } from "../src/runtime/field.ts";
-import { offlineClient } from "./offline-client.ts";
 
 const client = offlineClient();
 const OFFLINE = new InputError("no ledger", "");

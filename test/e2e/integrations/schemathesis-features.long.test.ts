@@ -10,6 +10,7 @@ import {
   isRejection,
   type Json,
   must,
+  propertiesOf,
   toJson,
 } from "@touchmark/core";
 import { emailedCode, servicePort } from "@touchmark/devnet";
@@ -36,6 +37,7 @@ import { isAbsent, readData } from "../../../packages/standards/test/epcis/confo
 import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 import { inProcessDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
+import { valueAt } from "../../support/unknown-values.ts";
 import { Caller } from "./support/epcis.ts";
 import { type Generated, installSchemathesis, runSchemathesis, type Seed } from "./support/schemathesis.ts";
 import { TestServer } from "./support/server.ts";
@@ -273,7 +275,7 @@ test("the bank's routes", async () => {
     if (path === BANK_PATHS.payIn)
       return { values: { account: idToText("acct", await client.me()), currency: "EUR" } };
     const request = {
-      ...Object(body).request,
+      ...propertiesOf(valueAt(body, "request")),
       currency: "EUR",
       time: `${client.now()}`,
       ...(number === 0 && { payout }),

@@ -336,7 +336,7 @@ test("outsiders are limited by address and reach no provider, and staff are limi
       direct(
         to,
         `${to}`.startsWith(url)
-          ? { ...init, headers: { ...Object(init?.headers), "x-forwarded-for": "203.0.113.7" } }
+          ? { ...init, headers: [...new Headers(init?.headers), ["x-forwarded-for", "203.0.113.7"]] }
           : init,
       ),
     );

@@ -4,7 +4,6 @@ import { must } from "@touchmark/core";
 import { domainsOf, loadTasks } from "@touchmark/importer/internal/catalog";
 import { type AnyTask, recordFieldOf } from "@touchmark/tasks/internal";
 import { Argument, Command, Option } from "commander";
-import { BETA_DOMAINS } from "../domains.ts";
 import { addCommand } from "../session/command.ts";
 import type { SessionOf } from "../session/session.ts";
 import { DEFAULT_DISPUTE_KIND } from "../session/suggestions.ts";
@@ -17,13 +16,13 @@ import { BETA_MARK, markBeta } from "../terminal/stability.ts";
 const SUMMARIES = { create: "Ask an arbiter to decide a dispute", rule: "Decide a dispute, as its arbiter" };
 
 /** One kind of dispute. `parser` has only the flags of its task, so it checks them like any other command. */
-function kindOf(task: AnyTask, domain: string) {
+function kindOf(task: AnyTask, domain: string, isBeta: boolean) {
   const parser = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
   return {
     name: task.name.split(".").at(-1) ?? "",
     task,
     domain,
-    isBeta: BETA_DOMAINS.includes(domain),
+    isBeta,
     parser,
     withEntries: addFields(parser, task),
   };
@@ -102,7 +101,7 @@ function wordsOf(command: Command, flags: readonly Option[], { name, parser }: K
 export async function addDisputeCommands(
   program: Command,
   sessionOf: SessionOf,
-  disabled: readonly string[],
+  { disabled, beta }: Readonly<Record<"disabled" | "beta", readonly string[]>>,
 ): Promise<void> {
   const loaded = domainsOf("dispute").map(async (domain) =>
     (await loadTasks(domain)).map((task) => ({ task, domain })),
@@ -111,7 +110,7 @@ export async function addDisputeCommands(
   for (const [verb, summary] of Object.entries(SUMMARIES)) {
     const kinds = tasks
       .filter((it) => it.task.name.startsWith(`dispute.${verb}.`))
-      .map((it) => kindOf(it.task, it.domain.name))
+      .map((it) => kindOf(it.task, it.domain.name, beta.includes(it.domain.name)))
       .toSorted((a, b) => Number(b.name === DEFAULT_DISPUTE_KIND) - Number(a.name === DEFAULT_DISPUTE_KIND));
     const offered = kinds.filter((it) => !disabled.includes(it.domain));
     const [example = "", ...examples] = offered.map((it) => examplesOf(it.task)[0]);

@@ -1,7 +1,7 @@
 import { ID_BYTES, toId } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { expect, test, vi } from "vitest";
-import { offlineClient } from "../../../tasks/test/offline-client.ts";
+import { offlineClient } from "../../../../test/support/offline-client.ts";
 import { Applications } from "../../src/registrar/applications.ts";
 import { EmailCodes } from "../../src/registrar/email-codes.ts";
 import { Passkeys } from "../../src/registrar/passkeys.ts";

@@ -1,8 +1,8 @@
 import { genesisSchema } from "@touchmark/state";
 import { jsonFile, randomJson, type Target } from "../../../../test/support/fuzz/target.ts";
+import { offlineClient } from "../../../../test/support/offline-client.ts";
 import { parseInvitation } from "../../src/domains/channels/invitation.ts";
 import { requestFile, verifyChannelRequest } from "../../src/domains/channels/request.ts";
-import { offlineClient } from "../offline-client.ts";
 
 const client = offlineClient();
 

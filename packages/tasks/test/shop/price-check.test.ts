@@ -1,8 +1,8 @@
 import { MODEL_BYTES_MAX } from "@touchmark/client/files";
 import { toId } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
+import { offlineClient } from "../../../../test/support/offline-client.ts";
 import { downloadModel } from "../../src/shared/pricing/price-check.ts";
-import { offlineClient } from "../offline-client.ts";
 
 test("attack: a buyer's file that is too large to measure is not downloaded", async () => {
   const client = offlineClient();

@@ -1,6 +1,6 @@
 import { Api } from "@touchmark/client";
-import { UNUSED_TRUST } from "../../../test/support/fuzz/target.ts";
-import { TaskClient } from "../src/runtime/client.ts";
+import { TaskClient } from "@touchmark/tasks";
+import { UNUSED_TRUST } from "./fuzz/target.ts";
 
 /** Every read fails at once, with an error that is meant for the user. */
 export function offlineClient(): TaskClient {
