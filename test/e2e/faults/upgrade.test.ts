@@ -62,6 +62,7 @@ test("L-18 L-1005 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under 
     network.startWith(2, otherBuild);
     expect(await network.exitCodeOf(2)).toBe(EXIT_HALTED);
     expect(network.outputOf(2)).toContain("OTHER_RULES");
+    expect(network.outputOf(2)).not.toContain('"started"');
     await upgrade.start(archive, 2);
 
     // N-368: without the previous program, a new node can only fetch a snapshot.

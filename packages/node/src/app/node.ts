@@ -34,7 +34,7 @@ import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
 import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
-import { earlierVersion, upgradeObstacle } from "../execution/supported-version.ts";
+import { earlierVersion, requireVotedRules, upgradeObstacle } from "../execution/supported-version.ts";
 import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../membership/liveness.ts";
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
@@ -162,6 +162,9 @@ async function openStorage(
   if (executor.hasRebuiltTree) {
     log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
   }
+  // L-1005: an idle chain has no block for a minute, and an operator could install a wrong build on further nodes.
+  requireVotedRules(executor.reader.view, paths.home);
+
   // N-367: a state sync changes the version without an activation.
   if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION) {
     writeHomeVersion(paths.home, LEDGER_VERSION);
