@@ -162,11 +162,13 @@ async function openStorage(
   if (executor.hasRebuiltTree) {
     log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
   }
+
+  const isOwnVersion = executor.reader.versions.active === LEDGER_VERSION;
   // L-1005: an idle chain has no block for a minute, and an operator could install a wrong build on further nodes.
-  requireVotedRules(executor.reader.view, paths.home);
+  if (isOwnVersion) requireVotedRules(executor.reader.view, paths.home);
 
   // N-367: a state sync changes the version without an activation.
-  if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION) {
+  if (isOwnVersion && readHomeVersion(paths.home) !== LEDGER_VERSION) {
     writeHomeVersion(paths.home, LEDGER_VERSION);
   }
   const metrics = new NodeMetrics();
