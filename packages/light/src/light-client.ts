@@ -27,7 +27,7 @@ import {
 } from "@touchmark/engine";
 import { ClientError } from "./errors.ts";
 import { requireGenesisFormat } from "./genesis-format.ts";
-import type { ProofResponse } from "./responses.ts";
+import type { ProofResponse, SetChangesResponse } from "./responses.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
@@ -142,13 +142,20 @@ export class LightClient {
 
   /** Follows the validator set changes up to the given epoch, or up to the present. */
   async followSet(until: Epoch = Epoch.max): Promise<void> {
+    await this.followPages(until, []);
+  }
+
+  /** Appends each response to `received`. */
+  private async followPages(until: Epoch, received: SetChangesResponse[]): Promise<void> {
     for (let count = 0; count < CHANGES_MAX;) {
       const from = this.trusted.epoch;
-      const { items } = await this.source.setChanges(from);
-      const followed = followSetChanges(this.set, items, until);
+      const page = await this.source.setChanges(from);
+      received.push(page);
+
+      const followed = followSetChanges(this.set, page.items, until);
       if (isRejection(followed)) throw this.unproven(`${followed}`);
       if (this.trusted.epoch === from) return;
-      count += items.length;
+      count += page.items.length;
     }
     throw this.unproven("too many validator set changes");
   }
@@ -249,24 +256,33 @@ export class LightClient {
 
   /** Verifies the proof of an entry, of any age. T-19: it accepts the node's word that a blinded key is absent. */
   async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
-    try {
-      await this.verifyProof(key, response);
-    } catch (error) {
-      if (error instanceof ClientError && error.code === "UNPROVEN") this.source.onUnproven?.(response);
-      throw error;
-    }
-  }
-
-  private async verifyProof(key: Uint8Array, response: ProofResponse): Promise<void> {
-    if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
+    // A checkpoint comes from another node, so its failure must not count against the sender of the proof.
     this.renewal ??= renewTrust(this.set, this.options).finally(() => {
       this.renewal = undefined;
     });
     await this.renewal;
+
+    const changes: SetChangesResponse[] = [];
+    try {
+      await this.verifyProof(key, response, changes);
+    } catch (error) {
+      if (error instanceof ClientError && error.code === "UNPROVEN") {
+        this.source.onUnproven?.(response, changes);
+      }
+      throw error;
+    }
+  }
+
+  private async verifyProof(
+    key: Uint8Array,
+    response: ProofResponse,
+    changes: SetChangesResponse[],
+  ): Promise<void> {
+    if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
     let verified = this.set.verifyEntry(response);
     // Ask for set changes only if they are needed. A node that started from a snapshot may lack the oldest.
     if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
-      await this.followSet(response.finality.epoch);
+      await this.followPages(response.finality.epoch, changes);
       verified = this.set.verifyEntry(response);
     }
     if (!isRejection(verified) || verified.code === "PROOF_BLINDED") return;

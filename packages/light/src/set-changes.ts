@@ -12,8 +12,11 @@ export interface LightSource {
   setChanges(from: Epoch): Promise<SetChangesResponse>;
   /** A source with several nodes uses `minHeight` to pass over one that is behind (N-164). */
   proof(key: Uint8Array, options?: { readonly minHeight?: number }): Promise<ProofResponse>;
-  /** Called with a proof that fails verification, so that a source with several nodes can avoid its sender. */
-  onUnproven?(proof: ProofResponse): void;
+  /**
+   * Called with a proof that fails verification, and the set changes fetched for it. Any of them may be at fault.
+   * A source with several nodes can then avoid their sender.
+   */
+  onUnproven?(proof: ProofResponse, changes: readonly SetChangesResponse[]): void;
 }
 
 /** Keeps the changes of a proof file within the size limit of an encoded value. */

@@ -4,9 +4,10 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/engine";
 import { testLedger } from "@touchmark/engine/testing";
 import type { LightSource } from "@touchmark/light";
-import { LightClient, newLedgerSecret } from "@touchmark/light";
-import { expect, test } from "vitest";
+import { ClientError, LightClient, newLedgerSecret } from "@touchmark/light";
+import { expect, test, vi } from "vitest";
 import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
+import { HONEST, User } from "./trusting-user.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const FIRST = validatorsOf(1, 2, 3, 4);
@@ -59,6 +60,17 @@ test("N-87 a node that hides or forges a set change fails with UNPROVEN", async 
   const lying = new LightClient(sourceOf(utf8ToBytes("x"), forged), POINT, CRYPTO);
   await expect(lying.read(currencies, "USD")).rejects.toMatchObject({ code: "UNPROVEN" });
   expect(lying.trusted).toEqual(POINT);
+});
+
+test("N-164 a checkpoint that fails verification does not count against the sender of a proof", async () => {
+  const user = new User();
+  user.day = 100;
+  const source = { ...user.node(HONEST), onUnproven: vi.fn() };
+  const readCheckpoint = () => Promise.reject(new ClientError("UNPROVEN", "another node"));
+  const light = new LightClient(source, { ...user.trusted, readCheckpoint }, user.crypto);
+
+  await expect(light.readHead()).rejects.toMatchObject({ code: "UNPROVEN" });
+  expect(source.onUnproven).not.toHaveBeenCalled();
 });
 
 function stateAt(at: number, ageMs: number): LightSource {

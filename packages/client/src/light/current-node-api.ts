@@ -1,11 +1,11 @@
 /** N-164: an `Api` that sends each request to a current one of several nodes. */
-import type { ProofResponse, SubmitResponse, TokenResponse } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
+import type { ProofResponse, SetChangesResponse, SubmitResponse, TokenResponse } from "@touchmark/api";
+import type { Epoch, Id } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/light";
 import { ApiError, ClientError } from "../errors.ts";
 import { Api } from "../http/api.ts";
 import { systemTimer } from "../http/backoff.ts";
-import type { ProofOptions, Request } from "../http/light-api.ts";
+import type { CallOptions, ProofOptions, Request } from "../http/light-api.ts";
 import { type NodeListOptions, NodeSelector } from "./node-selector.ts";
 
 /** After this long without a response, a second current node gets the same read. */
@@ -43,7 +43,7 @@ function needsOtherNode(attempt: Promise<unknown>, signal: AbortSignal): Promise
 class CurrentNodeApi extends Api {
   private readonly selector: NodeSelector;
   /** The selected node can change before a proof is verified. */
-  private readonly senders = new WeakMap<ProofResponse, Api>();
+  private readonly senders = new WeakMap<ProofResponse | SetChangesResponse, Api>();
 
   constructor(selector: NodeSelector) {
     const { url, timeoutMs } = selector.selected;
@@ -93,10 +93,19 @@ class CurrentNodeApi extends Api {
     }, options.signal);
   }
 
-  /** Implements the optional method of `LightSource`. */
-  onUnproven(proof: ProofResponse): void {
+  override setChanges(from: Epoch, options: CallOptions = {}): Promise<SetChangesResponse> {
+    return this.read(async (api, signal) => {
+      const changes = await api.setChanges(from, { signal });
+      this.senders.set(changes, api);
+      return changes;
+    }, options.signal);
+  }
+
+  /** Implements the optional method of `LightSource`. With several senders, the faulty one is unknown. */
+  onUnproven(proof: ProofResponse, changes: readonly SetChangesResponse[]): void {
     const sender = this.senders.get(proof);
-    if (sender !== undefined) this.selector.demote(sender);
+    const isOnlySender = changes.every((it) => this.senders.get(it) === sender);
+    if (sender !== undefined && isOnlySender) this.selector.demote(sender);
   }
 
   override async fileContent(id: Id<"file">, offset: number, signal: AbortSignal) {

@@ -2,9 +2,10 @@
 import { Epoch, Height, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CHAIN, keysOf } from "../../../light/test/signed-chain.ts";
-import { CURRENT, KEY, RETIRED, User } from "../../../light/test/trusting-user.ts";
+import { CURRENT, HANDOVER, HONEST, KEY, RETIRED, User } from "../../../light/test/trusting-user.ts";
 import { Api, ApiError, ClientError, currentNodeApi } from "../../src/index.ts";
 import { HEAD_KEY, LightClient, type TrustPoint } from "../../src/light/index.ts";
+import { NodeSelector } from "../../src/light/node-selector.ts";
 
 const TRUSTED: TrustPoint = { chainId: CHAIN.chainId, epoch: Epoch.min, validators: keysOf(CURRENT) };
 const SECOND_MS = 1_000;
@@ -152,6 +153,28 @@ test("N-164 attack: a node that forges entries is named in the error, and the ne
   for (const failure of await Promise.all(failures)) expect(failure).toMatchObject({ code: "UNPROVEN" });
   expect(`${await failures[0]}`).toContain(first.url);
   expect((await read(light)).result).toBe(20);
+});
+
+test.each([
+  ["forges", [{ ...HANDOVER, validators: keysOf(RETIRED) }]],
+  ["withholds", []],
+])("N-164 attack: a node that %s set changes is demoted only for its own proof", async (_, items) => {
+  const { apis, options } = connect({ height: 20 }, { height: 20 });
+  const [honest, liar] = [must(apis[0], "a node"), must(apis[1], "a node")];
+  for (const api of apis) vi.spyOn(api, "proof").mockImplementation(user.node(HONEST).proof);
+  vi.spyOn(liar, "setChanges").mockResolvedValue({ items });
+
+  const selector = NodeSelector.of(options);
+  vi.spyOn(selector, "select").mockResolvedValueOnce(honest).mockResolvedValue(liar);
+  const demote = vi.spyOn(selector, "demote");
+  const source = currentNodeApi(options);
+  const light = new LightClient(source, new User().trusted, user.crypto);
+
+  await expect(light.verify(KEY, await source.proof(KEY))).rejects.toMatchObject({ code: "UNPROVEN" });
+  expect(demote).not.toHaveBeenCalled();
+
+  await expect(light.verify(KEY, await source.proof(KEY))).rejects.toMatchObject({ code: "UNPROVEN" });
+  expect(demote.mock.calls.map(([api]) => api.url)).toEqual([liar.url]);
 });
 
 test("N-164 after a rollback, a client reads again once it has accepted a checkpoint", async () => {

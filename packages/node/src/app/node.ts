@@ -298,6 +298,7 @@ export class TouchmarkNode {
       outboxPath: home.paths.outbox,
       clock,
       missedChange: (epoch) => this.membership.missed.firstFrom(epoch),
+      isMember: (peer) => this.membership.currentMembers.some((it) => equalBytes(it, peer)),
       witnesses: () => this.membership.witnesses,
       isClockWrong: () => this.clocks.fault?.isWrong === true,
       prefersBlocks: () => this.prefersBlocks,
@@ -383,6 +384,7 @@ export class TouchmarkNode {
     return new VotingReports({
       counted,
       validators: () => loop.committees.current.keys,
+      isConfigured: (peer) => this.membership.configured.all.some((it) => equalBytes(it.key, peer)),
       peers: () => transport.connections.map((it) => it.key),
       request: (...request) => transport.request(...request),
     });

@@ -42,6 +42,7 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   readonly clock: Clock;
   /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
   missedChange(epoch: Epoch): FinalityCertificate | undefined;
+  isMember(key: PeerKey): boolean;
   witnesses(): WitnessesPort;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
@@ -96,6 +97,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     ...options.fork,
     missedChange: options.missedChange,
+    isMember: options.isMember,
     witnesses: options.witnesses,
     prefersBlocks: options.prefersBlocks,
     snapshots: options.snapshots,

@@ -78,6 +78,8 @@ export interface ConsensusLoopOptions extends Fork {
   readonly listener: LoopListener;
   /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
   missedChange?(epoch: Epoch): FinalityCertificate | undefined;
+  /** N-622: by the stored state, because `committees` has only the genesis validators before the replay. */
+  isMember?(key: PeerKey): boolean;
   witnesses?(): WitnessesPort | undefined;
   /** N-701: while this is true, the replica neither requests nor receives snapshots. */
   prefersBlocks?(): boolean;
@@ -141,8 +143,8 @@ export class ConsensusLoop {
   checkpointHeight = 0;
   /** N-538: the certificate for another result that has halted the replica, if any. */
   contradictingFinality: FinalityCertificate | undefined;
-  /** N-538: the highest height for which the WAL has this validator's FINAL, or zero. */
-  lastSignedHeight = Height.min;
+  /** N-538: the highest height for which the WAL has this validator's FINAL, or zero. Undefined before `start`. */
+  lastSignedHeight: Height | undefined;
   private readonly ownKey: PeerKey;
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
@@ -207,6 +209,7 @@ export class ConsensusLoop {
     this.executedHeight = recovered.stateHeight;
     const { checkpoint, records: later } = startingPoint(recovered);
     this.checkpointHeight = checkpoint?.finality.height ?? 0;
+    this.lastSignedHeight = Height.min;
     for (const record of later) this.trackSignedHeight(record);
     const missing = this.options.mempool.restore(later);
     // S-2: a "body" record tells the replica that the body is stored, so omit those whose body was deleted.
@@ -245,7 +248,7 @@ export class ConsensusLoop {
 
   /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
   receive(from: PeerKey, bytes: Uint8Array): void {
-    if (this.early !== undefined && isAgreementMessage(bytes)) {
+    if (this.early !== undefined && this.options.isMember?.(from) !== false && isAgreementMessage(bytes)) {
       this.early.add(from, bytes, this.options.clock.now());
     }
     if (!this.running) return;
@@ -546,7 +549,7 @@ export class ConsensusLoop {
 
   private trackSignedHeight(record: WalRecord): void {
     if (record.kind !== "sent" || record.message.kind !== "final") return;
-    this.lastSignedHeight = Height.of(Math.max(this.lastSignedHeight, record.message.height));
+    this.lastSignedHeight = Height.of(Math.max(this.lastSignedHeight ?? 0, record.message.height));
   }
 
   private persist(record: WalRecord): void {

@@ -51,7 +51,8 @@ export interface PeerResultsOptions {
   };
   /** The certificate that halted this node. The chain database does not store it. */
   contradictingFinality(): FinalityCertificate | undefined;
-  lastSignedHeight(): Height;
+  /** Undefined until the replica has started. */
+  lastSignedHeight(): Height | undefined;
   isValid(finality: FinalityCertificate): Promise<boolean>;
   request(peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
 }
@@ -71,7 +72,10 @@ export class PeerResults {
   }
 
   serveLastSigned(): Uint8Array {
-    return encode(Height.schema, this.options.lastSignedHeight());
+    const height = this.options.lastSignedHeight();
+    if (height === undefined) throw new Error("this node does not know yet what it has signed");
+
+    return encode(Height.schema, height);
   }
 
   /** A halted node still executes its queued blocks, so its results do not show how far it has voted. */

@@ -22,7 +22,7 @@ export const VOTING_REQUEST = "voting";
 const ASK_INTERVAL_MS = 3_000;
 /** Below the interval, so that rounds never overlap. */
 const TIMEOUT_MS = 2_000;
-/** Enough to outvote one liar while two other peers do not respond. */
+/** Enough to outvote one lying validator while two other validators do not respond. */
 const PEERS_ASKED_MAX = 5;
 /** Followers that are cut off pass their last report to each other, until it has made this many hops. */
 const HOPS_MAX = 8;
@@ -38,6 +38,7 @@ interface VotingReportsOptions {
   /** This node's own count. Undefined unless it is a running validator. */
   counted(): readonly ValidatorVoting[] | undefined;
   validators(): readonly PeerKey[];
+  isConfigured(key: PeerKey): boolean;
   /** The connected peers. */
   peers(): readonly PeerKey[];
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
@@ -47,7 +48,10 @@ function claimOf({ items }: VotingReport, key: Uint8Array): boolean | undefined 
   return items.find((it) => equalBytes(it.key, key))?.isVoting;
 }
 
-/** Uses only the reports with the fewest hops, because the others may repeat what this node sent earlier. */
+/**
+ * Uses only the reports with the fewest hops, because the others may repeat what this node sent earlier. Hops cannot
+ * be verified. If no validator responds, one configured peer that claims fewer hops therefore decides the result.
+ */
 function combine(reports: readonly VotingReport[], validators: readonly PeerKey[]): VotingReport | undefined {
   const hops = Math.min(...reports.map((it) => it.hops));
   if (hops >= HOPS_MAX) return undefined;
@@ -111,6 +115,7 @@ export class VotingReports {
   private choosePeers(): readonly PeerKey[] {
     const ranked = this.options
       .peers()
+      .filter((key) => this.isValidator(key) || this.options.isConfigured(key))
       .map((key) => ({ key, rank: Math.random() + (this.isValidator(key) ? 0 : 1) }))
       .sort((a, b) => a.rank - b.rank);
     return ranked.slice(0, PEERS_ASKED_MAX).map((it) => it.key);

@@ -63,6 +63,7 @@ export interface HandshakeHost {
   isAllowed(key: PeerKey): boolean;
   /** The peer with this key. Call only for a key that passes `isAllowed`. */
   peerOf(key: PeerKey): Peer;
+  connectsTooOften(peer: Peer, connection: Connection): boolean;
   connected(peer: Peer, session: Session): void;
   rejected(notice: ConnectionRejection): void;
 }
@@ -228,7 +229,7 @@ export class Handshaker {
     }
 
     const peer = this.host.peerOf(hello.key);
-    if (!this.mayConnect(peer, hello)) return this.reject(connection, consensus, "DUPLICATE");
+    if (!this.mayConnect(peer, hello, connection)) return this.reject(connection, consensus, "DUPLICATE");
 
     if (peer.outboundHandshake !== undefined) {
       abortConnection(peer.outboundHandshake, "superseded by another connection");
@@ -274,8 +275,8 @@ export class Handshaker {
     return stream.next(HANDSHAKE_BYTES_MAX, AbortSignal.timeout(this.host.limits.handshakeMs));
   }
 
-  private mayConnect(peer: Peer, hello: Hello): boolean {
-    if (peer.recentConnections.length >= this.host.limits.connectionsPerPeerAndPeriod) return false;
+  private mayConnect(peer: Peer, hello: Hello, connection: Connection): boolean {
+    if (this.host.connectsTooOften(peer, connection)) return false;
     if (peer.outboundHandshake !== undefined && compareBytes(this.host.ownKey, peer.key) < 0) return false;
     const inbound = peer.inboundHandshake === undefined ? undefined : this.inbound.get(peer.inboundHandshake);
     return [peer.link?.session.hello, inbound?.hello].every(

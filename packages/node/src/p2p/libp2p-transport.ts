@@ -19,7 +19,7 @@ import {
   type Signer,
 } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
-import { hostOf } from "./addresses.ts";
+import { hostOf, sourceOf } from "./addresses.ts";
 import { markAuthenticated, wasFlooded } from "./control-frames.ts";
 import {
   abortConnection,
@@ -31,6 +31,7 @@ import {
 } from "./handshake.ts";
 import { createNode, type Libp2pNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
 import { Dialler, Link, Peer, type Session } from "./peer.ts";
+import { RecentConnections } from "./recent-connections.ts";
 import { type Requester, Requests, requestProtocolOf } from "./requests.ts";
 import { SILENCE_CHECK_MS } from "./silence.ts";
 import {
@@ -108,6 +109,7 @@ export class Libp2pTransport implements Transport {
   private readonly established = new Map<Connection, Peer>();
   /** N-51: connections that have not completed the handshake, with their timeouts. */
   private readonly unauthenticated = new Map<Connection, NodeJS.Timeout>();
+  private readonly recentConnections = new RecentConnections();
   private readonly rejections: RejectionLog;
   private readonly dialler: Dialler;
   private unflushed = new Set<Peer>();
@@ -315,6 +317,7 @@ export class Libp2pTransport implements Transport {
       keyChanges: () => this.options.keyChanges?.(),
       isAllowed: (key) => this.byKey.has(bytesToKey(key)) || this.acceptsFollower(key),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
+      connectsTooOften: (peer, connection) => this.connectsTooOften(peer, connection),
       connected: (peer, established) => this.up(peer, established),
       rejected: (notice) => {
         const peer = notice.key && this.byKey.get(bytesToKey(notice.key));
@@ -344,6 +347,21 @@ export class Libp2pTransport implements Transport {
     return alike.length < (isListed ? LISTED_FOLLOWERS_MAX : (this.options.followersMax ?? 0));
   }
 
+  private connectsTooOften(peer: Peer, connection: Connection): boolean {
+    const perPeer = this.limits.connectionsPerPeerAndPeriod;
+    if (this.recentConnections.countByKey(peer.key) >= perPeer) return true;
+
+    // N-55: all unlisted followers may be on one host, so a host has the allowance of them all.
+    const perHost = perPeer * (this.options.followersMax ?? 0);
+    const host = this.hostIfUnlisted(peer, connection);
+    return host !== undefined && this.recentConnections.countByHost(host) >= perHost;
+  }
+
+  private hostIfUnlisted(peer: Peer, { remoteAddr }: Connection): string | undefined {
+    const isUnlisted = peer.isFollower && !this.isListed(peer.key);
+    return isUnlisted ? sourceOf(hostOf(remoteAddr.toString())) : undefined;
+  }
+
   private newFollower(key: PeerKey): Peer {
     const peer = new Peer(key, [], this.limits.queueBytesMax);
     peer.isFollower = true;
@@ -351,7 +369,7 @@ export class Libp2pTransport implements Transport {
     return peer;
   }
 
-  /** N-65: no state is kept for a disconnected follower. */
+  /** N-65: only `recentConnections` remembers a disconnected follower. */
   private forgetFollower(peer: Peer): void {
     if (peer.isFollower && peer.link === undefined && peer.inboundHandshake === undefined) {
       this.byKey.delete(bytesToKey(peer.key));
@@ -470,6 +488,7 @@ export class Libp2pTransport implements Transport {
 
     const link = new Link(session, peer.queue, this.wire);
     peer.connected(link);
+    this.recentConnections.add(peer.key, this.hostIfUnlisted(peer, connection));
     this.rejections.forget(peer.key);
 
     this.handlers?.peerUp(peer.key);

@@ -62,9 +62,6 @@ export class Link {
   }
 }
 
-/** N-55: the period of the limit `connectionsPerPeerAndPeriod`. */
-export const CONNECTION_PERIOD_MS = 10_000;
-
 /** An admitted peer, connected or not, or a connected follower. */
 export class Peer {
   readonly key: PeerKey;
@@ -84,7 +81,6 @@ export class Peer {
   outboundHandshake: Connection | undefined;
   /** The connection on which the peer has started a handshake that is still in progress. */
   inboundHandshake: Connection | undefined;
-  private connectedAt: readonly number[] = [];
 
   constructor(key: PeerKey, addresses: readonly string[], queueBytesMax: number) {
     this.key = key;
@@ -97,16 +93,8 @@ export class Peer {
     return this.link === undefined || this.link.silence.isSilent;
   }
 
-  /** When the connections of the last `CONNECTION_PERIOD_MS` were established. */
-  get recentConnections(): readonly number[] {
-    const periodStart = performance.now() - CONNECTION_PERIOD_MS;
-    return this.connectedAt.filter((it) => it > periodStart);
-  }
-
   connected(link: Link): void {
     this.link = link;
-    this.connectedAt = [...this.recentConnections, performance.now()];
-
     this.isReportedUnreachable = false;
     this.failure = undefined;
   }

@@ -31,6 +31,7 @@ export class SilenceDetector {
   private quietChecks = 0;
   /** The checks since the ping. Undefined if no response is awaited. */
   private unansweredChecks: number | undefined;
+  private isPingPending = false;
 
   constructor(muxer: object, connection: EventTarget) {
     this.muxer = muxer;
@@ -58,9 +59,14 @@ export class SilenceDetector {
     if (!isPingingMuxer(this.muxer)) return;
     const stopWaiting = () => {
       this.unansweredChecks = undefined;
+      this.isPingPending = false;
     };
 
     this.unansweredChecks = 0;
+    // yamux would send no second ping, and would keep one more promise until the peer responds to the first.
+    if (this.isPingPending) return;
+
+    this.isPingPending = true;
     // The ping fails only if the connection is closing.
     this.muxer.ping().then(stopWaiting, stopWaiting);
   }

@@ -37,7 +37,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
-import { turns, until } from "../p2p/nodes.ts";
+import { keyOf, turns, until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
 
@@ -81,6 +81,7 @@ class TestValidator {
     const loop = new ConsensusLoop(this.config, this.key, {
       createReplica,
       missedChange: (epoch) => (epoch === this.missedChange?.epoch ? this.missedChange : undefined),
+      isMember: (key) => this.config.genesis.validators.some((it) => compareBytes(it, key) === 0),
       witnesses: () => this.witnesses,
       clock: this.clock,
       wal: this.wal,
@@ -277,6 +278,17 @@ test("N-622 an early message is discarded if it is 2 s old at the end of the rep
   expect(restarted.rejections).toHaveLength(1);
 });
 
+test("N-622 attack: an early message of a follower is not kept", async () => {
+  const { restarted, records, peer } = await restartAtFixedTime();
+
+  restarted.loop.receive(keyOf(99), forgedPrepare());
+  restarted.loop.receive(peer, forgedPrepare());
+  restarted.start(records);
+
+  await until(() => restarted.rejections.length > 0);
+  expect(restarted.rejections).toHaveLength(1);
+});
+
 test("N-538 a loop knows the highest height whose result it has signed, also after a restart", () => {
   const validator = must(createValidators()[0], "a validator");
   const record = checkpointOf(1);
@@ -288,6 +300,8 @@ test("N-538 a loop knows the highest height whose result it has signed, also aft
   });
   const steps: Effect[][] = [[], [7, 6].map((it) => ({ kind: "persist", record: signed(it) }))];
   validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
+
+  expect(validator.loop.lastSignedHeight).toBeUndefined();
 
   validator.start([signed(5), voteOf(9)]);
   expect(validator.loop.lastSignedHeight).toBe(5);

@@ -5,7 +5,7 @@ import { VotingReports } from "../../src/membership/voting-reports.ts";
 import type { TransportHandlers } from "../../src/p2p/transport.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
-const [BRIDGE, INNER, LIAR] = [4, 5, 6];
+const [BRIDGE, INNER, LIAR, UNCONFIGURED] = [4, 5, 6, 7];
 const ROUND_MS = 3_000;
 
 const keyOf = (node: number) => must(toValidatorKeys([new Uint8Array(32).fill(node)])[0], "a key");
@@ -25,7 +25,7 @@ function startNetwork() {
   const responses = new Map<number, () => Promise<Uint8Array>>();
   const unknownRequest = { request: () => Promise.reject(new Error("unknown request")) };
 
-  const nodes: readonly VotingReports[] = [...VALIDATORS, BRIDGE, INNER, LIAR].map(
+  const nodes: readonly VotingReports[] = [...VALIDATORS, BRIDGE, INNER, LIAR, UNCONFIGURED].map(
     (node) =>
       new VotingReports({
         counted() {
@@ -33,6 +33,7 @@ function startNetwork() {
           return voting && VALIDATORS.map((it) => ({ key: keyOf(it), isVoting: voting.includes(it) }));
         },
         validators: () => VALIDATORS.map(keyOf),
+        isConfigured: ([peer]) => peer !== UNCONFIGURED,
         peers: () => (links.get(node) ?? []).map(keyOf),
         request([peer = 0], name, body) {
           const handlers = must(nodes[peer], "a node").handlers<Pick<TransportHandlers, "request">>(
@@ -77,6 +78,16 @@ test("N-1012 a follower that claims to have counted the votes is ignored", async
   links.set(INNER, [BRIDGE, LIAR]);
 
   expect(await votingAfter(2, INNER)).toEqual([true, true, true, true]);
+});
+
+test("N-1012 attack: a peer that is not configured cannot outvote a relay by claiming fewer hops", async () => {
+  const { counts, links, votingAfter } = startNetwork();
+  const victim = LIAR;
+  counts.set(3, []);
+  links.set(UNCONFIGURED, [3]);
+  links.set(victim, [INNER, UNCONFIGURED]);
+
+  expect(await votingAfter(3, victim)).toEqual([true, true, true, true]);
 });
 
 test("N-1012 followers that lose the validators do not keep an old report alive", async () => {

@@ -6,7 +6,7 @@ import { compareBytes, Epoch, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { KeyChangeHandler } from "../../src/p2p/handshake.ts";
 import { KEEP_ALIVE_MS } from "../../src/p2p/keep-alive.ts";
-import { CONNECTION_PERIOD_MS } from "../../src/p2p/peer.ts";
+import { CONNECTION_PERIOD_MS } from "../../src/p2p/recent-connections.ts";
 import { SILENCE_CHECK_MS, silenceDetectorOf } from "../../src/p2p/silence.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
@@ -376,6 +376,67 @@ test("N-55 attack: a peer that keeps replacing its connection is refused, and ke
 
   vi.advanceTimersByTime(CONNECTION_PERIOD_MS);
   expect(await join()).toBe("proof");
+});
+
+/** Node 1, whose period of N-55 never ends. `visit` connects with a key from this host, and disconnects again. */
+async function limitedNode(options: Parameters<typeof makeNode>[1]) {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  closers.push(() => Promise.resolve(void vi.useRealTimers()));
+  const node = await started(1, { ...options, limits: { connectionsPerPeerAndPeriod: 2 } });
+  const peer = await RawPeer.open(221);
+  closers.push(() => peer.close());
+
+  const handshake = async (connection: Connection, n: number) => {
+    const hello = makeHello(signerOf(n), peer.id, connection.remotePeer.toString());
+    const { response, remoteHello } = await peer.sendHandshake(connection, "consensus", hello);
+    if (response !== "hello") return response;
+
+    const proof = makeProof(signerOf(n), hello, remoteHello);
+    return (await peer.sendHandshake(connection, "content", proof)).response;
+  };
+  const visit = async (n: number) => {
+    const connection = await peer.dial(must(node.transport.addresses[0], "an address"));
+    const response = await handshake(connection, n);
+    await peer.end(connection);
+    await until(() => node.transport.peers.length === 0);
+    return response;
+  };
+  return { ...node, visit };
+}
+
+test("N-55 attack: a follower that disconnects first is refused, but not another one on its host", async () => {
+  const { visit } = await limitedNode({ isListed: () => true });
+
+  for (const n of [2, 2]) expect(await visit(n)).toBe("proof");
+
+  expect(await visit(2)).toBe("DUPLICATE");
+  expect(await visit(3)).toBe("proof");
+});
+
+test("N-55 attack: an unlisted follower that changes its key is refused, but not a member on its host", async () => {
+  const { transport, visit } = await limitedNode({ followersMax: 2 });
+  transport.admit([{ key: keyOf(2), addresses: [] }]);
+
+  for (const n of [2, 3, 3]) expect(await visit(n)).toBe("proof");
+  expect(await visit(3)).toBe("DUPLICATE");
+  for (const n of [4, 5]) expect(await visit(n)).toBe("proof");
+
+  expect(await visit(6)).toBe("DUPLICATE");
+  expect(await visit(2)).toBe("proof");
+});
+
+test("N-55 attack: a member that announces this node's address cannot use up another peer's connections", async () => {
+  const { transport, visit } = await limitedNode({});
+  transport.admit([{ key: keyOf(2), addresses: [] }]);
+  const onEveryRejection = vi.fn();
+  const misled = await started(2, { onEveryRejection });
+
+  misled.transport.admit([{ key: keyOf(3), addresses: transport.addresses }]);
+  await until(() => onEveryRejection.mock.calls.length >= 2);
+  await misled.transport.close();
+
+  expect(misled.rejections).toMatchObject([{ code: "WRONG_KEY" }]);
+  expect(await visit(2)).toBe("proof");
 });
 
 test("N-64 a listener fetches set changes from a dialler with an unknown key, and can then admit it", async () => {

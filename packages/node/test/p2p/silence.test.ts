@@ -69,3 +69,27 @@ test("N-620 a silent connection works again only once the ping has its response"
   await pong.promise;
   expect(detector.isSilent).toBe(false);
 });
+
+test("N-620 attack: a peer that sends data but never responds has one pending ping, and can become silent", () => {
+  const { ping, detector, check, receive } = quietConnection();
+
+  for (let i = 0; i < 5; i++) {
+    check(2, true);
+    receive();
+  }
+  expect(ping).toHaveBeenCalledOnce();
+
+  check(5, true);
+  expect(detector.isSilent).toBe(true);
+});
+
+test("N-620 a peer that has responded is pinged again", async () => {
+  const { ping, pong, check } = quietConnection();
+  check(2, true);
+  pong.resolve();
+  await pong.promise;
+
+  check(1, true);
+
+  expect(ping).toHaveBeenCalledTimes(2);
+});

@@ -75,11 +75,10 @@ async function doctor(nodes: readonly NodeState[], own: OwnState = {}): Promise<
         },
       },
       contradictingFinality: () => undefined,
-      lastSignedHeight: () => Height.of(lastSigned ?? 0),
+      lastSignedHeight: () => (lastSigned === undefined ? undefined : Height.of(lastSigned)),
       isValid: async () => true,
       request: async (peer, name, body) => {
         if (name !== LAST_SIGNED_REQUEST) return await resultsOf(peer).serve(body);
-        if (stateOf(peer).lastSigned === undefined) throw new Error("unknown protocol");
         return resultsOf(peer).serveLastSigned();
       },
     });
