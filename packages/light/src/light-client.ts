@@ -142,20 +142,17 @@ export class LightClient {
 
   /** Follows the validator set changes up to the given epoch, or up to the present. */
   async followSet(until: Epoch = Epoch.max): Promise<void> {
-    await this.followPages(until, []);
+    await this.followPages(until, (from) => this.source.setChanges(from));
   }
 
-  /** Appends each response to `received`. */
-  private async followPages(until: Epoch, received: SetChangesResponse[]): Promise<void> {
+  private async followPages(until: Epoch, read: (from: Epoch) => Promise<SetChangesResponse>): Promise<void> {
     for (let count = 0; count < CHANGES_MAX;) {
       const from = this.trusted.epoch;
-      const page = await this.source.setChanges(from);
-      received.push(page);
-
-      const followed = followSetChanges(this.set, page.items, until);
+      const { items } = await read(from);
+      const followed = followSetChanges(this.set, items, until);
       if (isRejection(followed)) throw this.unproven(`${followed}`);
       if (this.trusted.epoch === from) return;
-      count += page.items.length;
+      count += items.length;
     }
     throw this.unproven("too many validator set changes");
   }
@@ -262,27 +259,22 @@ export class LightClient {
     });
     await this.renewal;
 
-    const changes: SetChangesResponse[] = [];
     try {
-      await this.verifyProof(key, response, changes);
+      await this.verifyProof(key, response);
     } catch (error) {
-      if (error instanceof ClientError && error.code === "UNPROVEN") {
-        this.source.onUnproven?.(response, changes);
-      }
+      if (error instanceof ClientError && error.code === "UNPROVEN") this.source.onUnproven?.(response);
       throw error;
     }
   }
 
-  private async verifyProof(
-    key: Uint8Array,
-    response: ProofResponse,
-    changes: SetChangesResponse[],
-  ): Promise<void> {
+  private async verifyProof(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
     let verified = this.set.verifyEntry(response);
     // Ask for set changes only if they are needed. A node that started from a snapshot may lack the oldest.
     if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
-      await this.followPages(response.finality.epoch, changes);
+      const { source } = this;
+      const read = (from: Epoch) => source.setChangesFor?.(response, from) ?? source.setChanges(from);
+      await this.followPages(response.finality.epoch, read);
       verified = this.set.verifyEntry(response);
     }
     if (!isRejection(verified) || verified.code === "PROOF_BLINDED") return;

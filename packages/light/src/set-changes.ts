@@ -12,11 +12,10 @@ export interface LightSource {
   setChanges(from: Epoch): Promise<SetChangesResponse>;
   /** A source with several nodes uses `minHeight` to pass over one that is behind (N-164). */
   proof(key: Uint8Array, options?: { readonly minHeight?: number }): Promise<ProofResponse>;
-  /**
-   * Called with a proof that fails verification, and the set changes fetched for it. Any of them may be at fault.
-   * A source with several nodes can then avoid their sender.
-   */
-  onUnproven?(proof: ProofResponse, changes: readonly SetChangesResponse[]): void;
+  /** A source with several nodes reads these from the node that sent the proof. */
+  setChangesFor?(proof: ProofResponse, from: Epoch): Promise<SetChangesResponse>;
+  /** Called with a proof that fails verification. A source with several nodes can then avoid its sender. */
+  onUnproven?(proof: ProofResponse): void;
 }
 
 /** Keeps the changes of a proof file within the size limit of an encoded value. */

@@ -5,7 +5,7 @@ import type { AsyncSigner } from "@touchmark/light";
 import { ApiError, ClientError } from "../errors.ts";
 import { Api } from "../http/api.ts";
 import { systemTimer } from "../http/backoff.ts";
-import type { CallOptions, ProofOptions, Request } from "../http/light-api.ts";
+import type { ProofOptions, Request } from "../http/light-api.ts";
 import { type NodeListOptions, NodeSelector } from "./node-selector.ts";
 
 /** After this long without a response, a second current node gets the same read. */
@@ -43,7 +43,7 @@ function needsOtherNode(attempt: Promise<unknown>, signal: AbortSignal): Promise
 class CurrentNodeApi extends Api {
   private readonly selector: NodeSelector;
   /** The selected node can change before a proof is verified. */
-  private readonly senders = new WeakMap<ProofResponse | SetChangesResponse, Api>();
+  private readonly senders = new WeakMap<ProofResponse, Api>();
 
   constructor(selector: NodeSelector) {
     const { url, timeoutMs } = selector.selected;
@@ -93,19 +93,26 @@ class CurrentNodeApi extends Api {
     }, options.signal);
   }
 
-  override setChanges(from: Epoch, options: CallOptions = {}): Promise<SetChangesResponse> {
-    return this.read(async (api, signal) => {
-      const changes = await api.setChanges(from, { signal });
-      this.senders.set(changes, api);
-      return changes;
-    }, options.signal);
+  /**
+   * Implements the optional method of `LightSource`. The sender of a proof must also supply the set changes that the
+   * proof needs. If another node supplied them, the client could not tell which of the two is at fault.
+   */
+  async setChangesFor(proof: ProofResponse, from: Epoch): Promise<SetChangesResponse> {
+    const sender = this.senders.get(proof);
+    if (sender === undefined) return await this.setChanges(from);
+
+    try {
+      return await sender.setChanges(from);
+    } catch (error) {
+      this.selector.demote(sender);
+      throw error;
+    }
   }
 
-  /** Implements the optional method of `LightSource`. With several senders, the faulty one is unknown. */
-  onUnproven(proof: ProofResponse, changes: readonly SetChangesResponse[]): void {
+  /** Implements the optional method of `LightSource`. */
+  onUnproven(proof: ProofResponse): void {
     const sender = this.senders.get(proof);
-    const isOnlySender = changes.every((it) => this.senders.get(it) === sender);
-    if (sender !== undefined && isOnlySender) this.selector.demote(sender);
+    if (sender !== undefined) this.selector.demote(sender);
   }
 
   override async fileContent(id: Id<"file">, offset: number, signal: AbortSignal) {

@@ -156,24 +156,34 @@ test("N-164 attack: a node that forges entries is named in the error, and the ne
 });
 
 test.each([
-  ["forges", [{ ...HANDOVER, validators: keysOf(RETIRED) }]],
-  ["withholds", []],
-])("N-164 attack: a node that %s set changes is demoted only for its own proof", async (_, items) => {
+  ["forges", () => Promise.resolve({ items: [{ ...HANDOVER, validators: keysOf(RETIRED) }] })],
+  ["withholds", () => Promise.resolve({ items: [] })],
+  ["refuses", () => Promise.reject(new ApiError({ code: "HTTP_404", status: 404, title: "", detail: "" }))],
+])("N-164 attack: a node that %s set changes is demoted, and cannot frame another", async (_, lie) => {
   const { apis, options } = connect({ height: 20 }, { height: 20 });
-  const [honest, liar] = [must(apis[0], "a node"), must(apis[1], "a node")];
+  const honest = must(apis[0], "a node");
+  const liar = must(apis[1], "a node");
   for (const api of apis) vi.spyOn(api, "proof").mockImplementation(user.node(HONEST).proof);
-  vi.spyOn(liar, "setChanges").mockResolvedValue({ items });
+  vi.spyOn(honest, "setChanges").mockResolvedValue({ items: [HANDOVER] });
+  vi.spyOn(liar, "setChanges").mockImplementation(lie);
 
   const selector = NodeSelector.of(options);
-  vi.spyOn(selector, "select").mockResolvedValueOnce(honest).mockResolvedValue(liar);
   const demote = vi.spyOn(selector, "demote");
+  const select = vi.spyOn(selector, "select");
   const source = currentNodeApi(options);
-  const light = new LightClient(source, new User().trusted, user.crypto);
 
-  await expect(light.verify(KEY, await source.proof(KEY))).rejects.toMatchObject({ code: "UNPROVEN" });
+  /** Another node is selected by the time that the client verifies the proof. */
+  async function verifyProofOf(sender: Api, other: Api): Promise<void> {
+    select.mockResolvedValue(sender);
+    const proof = await source.proof(KEY);
+    select.mockResolvedValue(other);
+    await new LightClient(source, new User().trusted, user.crypto).verify(KEY, proof);
+  }
+
+  await verifyProofOf(honest, liar);
   expect(demote).not.toHaveBeenCalled();
 
-  await expect(light.verify(KEY, await source.proof(KEY))).rejects.toMatchObject({ code: "UNPROVEN" });
+  await expect(verifyProofOf(liar, honest)).rejects.toThrow();
   expect(demote.mock.calls.map(([api]) => api.url)).toEqual([liar.url]);
 });
 
