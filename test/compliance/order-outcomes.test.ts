@@ -7,6 +7,7 @@ import {
   orderOutcomes,
   PAY_IN_FULL,
   type PaymentTerms,
+  seenUnits,
 } from "@touchmark/state";
 import { actualPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
@@ -25,7 +26,7 @@ function ruled(fixture: OrderFixture, paymentTerms?: PaymentTerms): Id<"ordr"> {
     order,
     ruling,
     digest: digestOf("reasons"),
-    received: fixture.order(order).received,
+    ...seenUnits(fixture.order(order)),
   });
   return order;
 }
@@ -40,7 +41,7 @@ function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: OrderProposal
     ["Mia", "order.propose"],
     ["Cy", "order.approve"],
   ] as const) {
-    const op = { kind, order, proposal: fixture.withEarnings(order, proposal) };
+    const op = { kind, order, proposal: fixture.withFacts(order, proposal) };
     fixture.mustSend(name, op);
   }
   return order;

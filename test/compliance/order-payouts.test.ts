@@ -1,7 +1,7 @@
 /** Compares the payouts that the client shows with the balances after the ledger has settled. */
 
 import { DAY, equalBytes, type Id } from "@touchmark/core";
-import { bpsOf, escrowTotal, PAY_IN_FULL, settlementOf } from "@touchmark/state";
+import { bpsOf, escrowTotal, PAY_IN_FULL, seenUnits, settlementOf } from "@touchmark/state";
 import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
@@ -61,7 +61,7 @@ test.each([
       order,
       ruling,
       digest: digestOf("grounds"),
-      received: fixture.order(order).received,
+      ...seenUnits(fixture.order(order)),
     });
     const { ledger } = fixture;
     const record = fixture.order(order);
@@ -84,7 +84,7 @@ test.each([
 test("a late order that settles before shipping refunds the penalty", () => {
   const fixture = new OrderFixture();
   const order = fixture.ready();
-  const proposal = fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL });
+  const proposal = fixture.withFacts(order, { kind: "settle", ruling: PAY_IN_FULL });
   fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
   const [record, late] = [fixture.order(order), fixture.after(12n * DAY)];
   const {

@@ -6,7 +6,7 @@ import { equalBytes, must } from "@touchmark/core";
 import { channelValidators, storeKey } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { channelGenesisOf, claimChannelValidator, joinChannel } from "@touchmark/tasks/internal/channels";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import {
   FOUR_MEMBERS,
   START_BALANCE,
@@ -52,19 +52,31 @@ function clientOf(name: string, acceptTerms?: string): TaskClient {
   });
 }
 
-/** Joins as a script does, without a person to confirm. Returns "ok", or the error's code and advice. */
-async function join(channel: TestChannel, name: string, options: JoinOptions = {}) {
-  const { acceptTerms, keyName = `${name}/${channel.name}`, isGuest = false } = options;
-  const client = clientOf(name, acceptTerms);
-  const genesis = must(channelGenesisOf(channel.chain.genesis), "a channel genesis");
+/** Returns "ok", or the error's code and advice. */
+async function resultOf(attempt: Promise<unknown>) {
   try {
-    await joinChannel(client, { genesis, validator: isGuest ? undefined : signerNamed(keyName) });
+    await attempt;
   } catch (error) {
-    if (error instanceof ClientError || error instanceof InputError)
+    if (error instanceof ClientError || error instanceof InputError) {
       return { code: error.code, advice: error.advice };
+    }
     if (error !== SENT) throw error;
   }
   return { code: "ok", advice: "" };
+}
+
+const genesisOf = ({ chain }: TestChannel) => must(channelGenesisOf(chain.genesis), "a channel genesis");
+
+/** Joins as a script does, without a person to confirm. */
+function join(channel: TestChannel, name: string, options: JoinOptions = {}) {
+  const { acceptTerms, keyName = `${name}/${channel.name}`, isGuest = false } = options;
+  const validator = isGuest ? undefined : signerNamed(keyName);
+  return resultOf(joinChannel(clientOf(name, acceptTerms), { genesis: genesisOf(channel), validator }));
+}
+
+function replaceKey(channel: TestChannel, name: string, acceptTerms?: string) {
+  const validator = signerNamed(`${name}/second`);
+  return resultOf(claimChannelValidator(clientOf(name, acceptTerms), genesisOf(channel), validator));
 }
 
 const termsIn = (advice: string) => /acceptTerms (\w+)/.exec(advice)?.[1];
@@ -102,11 +114,9 @@ test("H-22 companies that the creator listed as guests are no founders, and are 
 
 test("H-22 a company that has never been a member cannot join by replacing a validator key", async () => {
   const channel = TestChannel.open(main, { members: ["acme"] });
-  const replace = (name: string) =>
-    claimChannelValidator(clientOf(name), channel.id, signerNamed(`${name}/second`));
 
-  await expect(replace("bolt")).rejects.toMatchObject({ advice: expect.stringContaining("invitation") });
-  await expect(replace("acme")).rejects.toBe(SENT);
+  expect((await replaceKey(channel, "bolt")).advice).toContain("invitation");
+  expect((await replaceKey(channel, "acme")).code).toBe("ok");
 });
 
 test("H-22 the terms name a member that came and went, and a removal changes them", async () => {
@@ -145,6 +155,31 @@ test("H-22 a removed founder is warned when it returns", async () => {
   channel.anchor();
 
   expect((await join(channel, "bolt", { keyName: "bolt/second" })).code).toBe("TERMS_REQUIRED");
+});
+
+test("H-22 a removed founder that replaces a validator key claims it only after accepting the channel's past", async () => {
+  const channel = TestChannel.open(main, { members: FOUR_MEMBERS });
+  channel.removeMember("bolt");
+  channel.anchor();
+
+  const { code, advice } = await replaceKey(channel, "bolt");
+
+  expect(code).toBe("TERMS_REQUIRED");
+  expect(advice).toContain("WARNING: this channel has run without you");
+  expect((await replaceKey(channel, "bolt", termsIn(advice))).code).toBe("ok");
+});
+
+test("H-22 a removed founder that joins with its old key is told that it needs a new one", async () => {
+  const channel = TestChannel.open(main, { members: FOUR_MEMBERS });
+  channel.removeMember("bolt");
+  channel.anchor();
+  const warn = vi.spyOn(TaskClient.prototype, "warn");
+  onTestFinished(() => warn.mockRestore());
+
+  await join(channel, "acme");
+  expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("node recover key"));
+  await join(channel, "bolt");
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("node recover key"));
 });
 
 test("H-22 a founder replaces its node without terms", async () => {

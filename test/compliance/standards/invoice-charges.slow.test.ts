@@ -34,11 +34,12 @@ test.each([
     const fixture = new InvoiceFixture();
     const [before = 0] = fixture.free("Cy");
     const order = fixture.ready();
-    const { units, terms, inspectionEarned } = fixture.order(order);
+    const { units, terms, inspectionEarned, handovers } = fixture.order(order);
     const proposal = {
       kind: "settle",
       ruling: { ...PAY_IN_FULL, voidUnits: units.slice(0, voided), buyerBps },
       inspectionEarned,
+      handovers,
     } as const;
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
     await expect(readOrderCharge(readerOf(fixture), order)).rejects.toThrow("is READY, not SETTLED");

@@ -1,5 +1,5 @@
 import { listValidators } from "@touchmark/api";
-import { op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { validators } from "@touchmark/state";
@@ -8,10 +8,15 @@ import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operatio
 import { ChannelNode } from "../domains/channels/channel-node.ts";
 import { command } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";
-import { savedChannelId } from "../session/saved-genesis.ts";
+import { savedChannelGenesis } from "../session/saved-genesis.ts";
 import type { Session } from "../session/session.ts";
 import { TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
+
+interface ReplaceFlags extends SubmitFlags {
+  readonly yes?: boolean;
+  readonly acceptTerms?: string;
+}
 
 async function requireCurrentKey(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
   const { items } = await session.api.call(listValidators);
@@ -44,20 +49,21 @@ async function rotate(session: Session, signer: Signer, options: SubmitFlags): P
  * Rotates the validator key in the channel, and claims the new key on the main chain. The rotation comes first,
  * so that it does not depend on the main chain. A repeated command only claims the new key.
  */
-async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
+async function replaceInChannel(session: Session, channel: string, signer: Signer, options: ReplaceFlags) {
   const light = await session.light();
   const entry = await light?.read(validators, signer.publicKey);
   const isRotated = entry?.value !== undefined;
   if (!isRotated) await rotate(session, signer, options);
   if (options.signOnly === true || session.isDryRun) return;
 
-  const id = savedChannelId(session, channel);
-  const flags = options.as === undefined ? {} : { as: options.as };
+  const genesis = savedChannelGenesis(session, channel);
+  const { as, yes = false, acceptTerms } = options;
+  const flags = { yes, ...(as !== undefined && { as }), ...(acceptTerms !== undefined && { acceptTerms }) };
   await withInvocation(session.on(undefined), flags, async (main) => {
-    await claimChannelValidator(main.client, id, signer).catch((error: unknown) => {
-      main.warn(
-        "The new key is not claimed on the main chain, and your membership depends on it. Repeat this command.",
-      );
+    await claimChannelValidator(main.client, genesis, signer).catch((error: unknown) => {
+      // A refusal has its own advice, and would only happen again.
+      const advice = error instanceof InputError ? "" : " Repeat this command.";
+      main.warn(`The new key is not claimed on the main chain, and your membership depends on it.${advice}`);
       throw error;
     });
     main.out.note("The new key is claimed on the main chain. It becomes active in about five minutes.");
@@ -70,9 +76,12 @@ export const addValidatorCommands = command("node validator replace [key-file]",
     "node validator replace node/config/validator_key.json --as operator",
     "node validator replace --channel supply",
   ],
-  flags: TRANSACTION_FLAGS,
+  flags: [
+    ...TRANSACTION_FLAGS,
+    ["--accept-terms <digest>", "Accept a channel's past, if the main chain no longer lists you as a member"],
+  ],
   keepsRoot: true,
-}).onSession(async (session, given: string | undefined, options: SubmitFlags) => {
+}).onSession(async (session, given: string | undefined, options: ReplaceFlags) => {
   const { channel } = session;
   const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
   if (file === undefined) {

@@ -264,7 +264,7 @@ export const financeManifest = {
     CONSENT_MISSING: [
       1607,
       "Financier of the order's advance has not consented",
-      "Propose the change and ask the financier to consent, or have the maker repay the advance. To take units back, propose a settlement that voids them.",
+      "Propose the change and ask the financier to consent, or have the maker repay the advance. To take units back, first have them offered to the maker, because a later offer by the buyer ends the consent. Then propose a settlement that voids them.",
     ],
   },
   staffAreas: { accounts: { reads: ["advances"], events: ["advance"] } },

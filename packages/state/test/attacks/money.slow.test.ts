@@ -1,7 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { shipments } from "../../src/modules/purchasing/records.ts";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import { orderOutcomes } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
@@ -217,7 +217,7 @@ test("A-6 a maker cannot use an earlier offer to take back a unit that the buyer
     order,
     ruling: PAY_IN_FULL,
     digest,
-    received: it.order(order).received,
+    ...seenUnits(it.order(order)),
   });
   expect(it.code("Mia", { kind: "unit.accept", ...custody })).toBe("WRONG_STATUS");
   it.ledger.wait(30n * DAY);

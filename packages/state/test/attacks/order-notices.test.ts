@@ -1,7 +1,7 @@
 import { DAY, Duration, MINUTE, must, SECOND } from "@touchmark/core";
 import { outage } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { licences } from "../../src/records/licences.ts";
 import type { Terms } from "../../src/records/orders.ts";
@@ -247,7 +247,7 @@ describe("changes to a pending outcome", () => {
         order,
         ruling: PAY_IN_FULL,
         digest,
-        received: it.order(order).received,
+        ...seenUnits(it.order(order)),
       });
       if (isDelivered) deal.waitUntilLeft(MINUTE).hand("Moe", "Cy");
       waitForEnd(deal);
@@ -395,7 +395,7 @@ describe("AR-6 a buyer that wants no ruling", () => {
       order,
       ruling: { ...PAY_IN_FULL, ...MAKER_NOT_AT_FAULT },
       digest,
-      received: it.order(order).received,
+      ...seenUnits(it.order(order)),
     };
     expect([it.trySend("Arb", rule), it.trySend("Backup", rule)]).toEqual(["NOT_YOURS", "ok"]);
     waitForEnd(deal);

@@ -11,9 +11,11 @@ import { ARBITER_FEE, Deal, PRICE, SHARE } from "./deal.ts";
 import {
   approve,
   type Case,
+  deliveredByCarrier,
   digest,
   dispute,
   propose,
+  settlement,
   shipped,
   signRuling,
   unitStates,
@@ -84,7 +86,81 @@ test("A-8 a proposal from ledger version 2 stays valid if it was made after ship
   expect(deal.gains("Cy", "Ivo")).toEqual([-2 * PRICE - FEE, FEE]);
 });
 
+describe("A-8 a handover after a signature", () => {
+  const returning = {
+    buyer: () => shipped().accept("Cy").offer("Cy", "Mia"),
+    carrier: () => deliveredByCarrier().offer("Moe", "Mia"),
+  };
+
+  test.each(["buyer", "carrier"] as const)(
+    "does not let the maker take the units from the %s and renew its proposal",
+    (holder) => {
+      const deal = returning[holder]();
+      const discount = settlement(deal, { buyerBps: 2_000 });
+      expect(propose(deal, "Mia", discount)).toBe("ok");
+      deal.accept("Mia");
+
+      expect([propose(deal, "Mia", discount), approve(deal, "Cy", discount)]).toEqual([
+        "TERMS_CHANGED",
+        "TERMS_CHANGED",
+      ]);
+      expect(propose(deal, "Mia", settlement(deal, { buyerBps: 2_000 }))).toBe("ok");
+      expect(approve(deal, "Cy", discount)).toBe("TERMS_CHANGED");
+
+      waitForEnd(deal);
+      expect(deal.gains("Cy")).toEqual([0]);
+    },
+  );
+
+  test("does not let the buyer take the units and renew its proposal to void them", () => {
+    const deal = shipped();
+    const refund = settlement(deal, { voidUnits: deal.units });
+    expect(propose(deal, "Cy", refund)).toBe("ok");
+    deal.accept("Cy");
+
+    propose(deal, "Cy", refund);
+    expect(approve(deal, "Mia", refund)).toBe("TERMS_CHANGED");
+    waitForEnd(deal);
+    expect(deal.gains("Cy", "Mia")).toEqual([-2 * PRICE, 2 * SHARE]);
+  });
+
+  test("refuses the buyer's own proposal to pay for units that the maker has just taken back", () => {
+    const deal = returning.buyer();
+    const discount = settlement(deal, { buyerBps: 2_000 });
+    deal.accept("Mia");
+
+    expect(propose(deal, "Cy", discount)).toBe("TERMS_CHANGED");
+  });
+
+  test("does not let the buyer take the units and renew its proposal to cancel", () => {
+    const deal = made().offer("Mia", "Cy");
+    expect(propose(deal, "Cy", { kind: "cancel" })).toBe("ok");
+    deal.accept("Cy");
+
+    propose(deal, "Cy", { kind: "cancel" });
+    expect(approve(deal, "Mia", { kind: "cancel" })).toBe("TERMS_CHANGED");
+  });
+});
+
 describe("A-7 a change just before a ruling", () => {
+  test.each([
+    { taken: 1, gain: -PRICE, states: ["MADE Mia Mia", "LIVE Cy Cy"] },
+    { taken: 0, gain: -2 * PRICE, states: ["LIVE Cy Cy", "LIVE Cy Cy"] },
+  ])(
+    "voids the $taken tendered units that the maker takes back from the carrier",
+    ({ taken, gain, states }) => {
+      const deal = dispute(deliveredByCarrier()).offer("Moe", "Mia");
+      const execute = signRuling(deal);
+      for (const unit of deal.units.slice(0, taken)) deal.accept("Mia", [unit]);
+      execute();
+
+      const { ruling } = must(recordOf(deal).ruling, "the ruling");
+      expect(approve(deal, "Mia", { kind: "settle", ruling })).toBe("ok");
+      expect(deal.gains("Cy")).toEqual([gain]);
+      expect(unitStates(deal)).toEqual(states);
+    },
+  );
+
   test("does not make the buyer pay for a unit that the maker has taken back", () => {
     const deal = dispute(shipped().accept("Cy").offer("Cy", "Mia"));
     const execute = signRuling(deal);
@@ -133,10 +209,11 @@ describe("A-7 a change just before a ruling", () => {
     expect(unitStates(deal)).toEqual(["LIVE Cy Cy", "LIVE Cy Cy"]);
   });
 
-  test("is not hidden by a ruling that omits the received units", () => {
+  test("is not hidden by a ruling that omits the received or the tendered units", () => {
     const { it, order } = dispute(shipped().accept("Cy"));
     const ruling = { kind: "order.rule", order, ruling: PAY_IN_FULL, digest };
-    expect(it.trySend("Arb", ruling)).toBe("TERMS_INCOMPLETE");
+    expect(it.trySend("Arb", { ...ruling, tendered: [] })).toBe("TERMS_INCOMPLETE");
+    expect(it.trySend("Arb", { ...ruling, received: [] })).toBe("TERMS_INCOMPLETE");
   });
 });
 

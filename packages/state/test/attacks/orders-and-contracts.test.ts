@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import { orderOutcomes, type Terms } from "../../src/records/orders.ts";
 import { unitDetails } from "../../src/records/units.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
@@ -38,7 +38,7 @@ test.each([
   const units = it.orderUnits(order);
   expect(ship()).toBe("ok");
   for (const unit of units) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
-  const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 500 } };
+  const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 500 }, handovers: units.length };
   it.mustSend("Cy", { kind: "order.propose", order, proposal });
   if (action === "has returned") for (const unit of units) handOver(it, unit, "Cy", "Mia");
   expect(it.trySend("Mia", { kind: "order.approve", order, proposal })).toBe(code);
@@ -65,15 +65,19 @@ describe("A-8 a proposal to settle does not outlast the situation in which it wa
     const unit = must(it.orderUnits(order)[0], "a unit");
     expect(ship()).toBe("ok");
     if (how === "offered back") it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
-    const proposal = { kind: "settle", ruling: PAY_IN_FULL };
-    const propose = { kind: "order.propose", order, proposal };
-    const approve = () => it.trySend("Mia", { ...propose, kind: "order.approve" });
-    it.mustSend("Cy", propose);
+    const propose = () => {
+      const proposal = { kind: "settle", ruling: PAY_IN_FULL, handovers: it.order(order).handovers };
+      it.mustSend("Cy", { kind: "order.propose", order, proposal });
+      return () => it.trySend("Mia", { kind: "order.approve", order, proposal });
+    };
+
+    const approve = propose();
     if (how === "refused") it.mustSend("Cy", { kind: "unit.rescind", unit });
     else expect(offerCustody(it, unit, "Cy", "Mia")).toBe("ok");
     expect(approve()).toBe("TERMS_CHANGED");
-    it.mustSend("Cy", propose);
-    expect(approve()).toBe("ok");
+
+    const approveAgain = propose();
+    expect(approveAgain()).toBe("ok");
   });
 });
 
@@ -263,7 +267,7 @@ describe("a reading that uses up the life of an order's unit", () => {
       order,
       ruling: PAY_IN_FULL,
       digest,
-      received: it.order(order).received,
+      ...seenUnits(it.order(order)),
     });
     expect(useUp(by)).toBe("SERVICE_NOT_AUTHORISED");
   });

@@ -5,7 +5,7 @@ import { BPS, type Named } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { plantRole } from "../../../engine/test/modules/identity/world.ts";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import { makerShare } from "../../src/modules/trade/orders/terms.ts";
 import { receivables } from "../../src/records/finance.ts";
 import { orderBonuses, orders, type Terms } from "../../src/records/orders.ts";
@@ -67,7 +67,7 @@ describe("an escrow order", () => {
     (status) => {
       const it = new OrderFixture();
       const order = it[status]();
-      const gift = { order, proposal: it.withEarnings(order, GIFT) };
+      const gift = { order, proposal: it.withFacts(order, GIFT) };
       const approve = approverOf(it.ledger, "production");
 
       expect(approve(100, { kind: "order.propose", ...gift })).toBe(REFUSED);
@@ -81,7 +81,7 @@ describe("an escrow order", () => {
   test("I-21 voiding delivered units counts their earnings", () => {
     const it = new OrderFixture();
     const order = it.delivered();
-    const proposal = it.withEarnings(order, {
+    const proposal = it.withFacts(order, {
       kind: "settle",
       ruling: { ...PAY_IN_FULL, voidUnits: it.order(order).units },
     });
@@ -94,7 +94,7 @@ describe("an escrow order", () => {
   test("I-21 the maker gives up nothing by agreeing to its full price", () => {
     const it = new OrderFixture();
     const order = it.delivered();
-    const inFull = { order, proposal: it.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL }) };
+    const inFull = { order, proposal: it.withFacts(order, { kind: "settle", ruling: PAY_IN_FULL }) };
 
     expect(approverOf(it.ledger, "production")(1, { kind: "order.propose", ...inFull })).toBe("ok");
   });
@@ -110,7 +110,7 @@ describe("an escrow order", () => {
       order,
       ruling,
       digest: digestOf("why"),
-      received: it.order(order).received,
+      ...seenUnits(it.order(order)),
     });
     expect(approve(1, { kind: "order.approve", order, proposal: { kind: "settle", ruling } })).toBe("ok");
   });
@@ -189,7 +189,7 @@ describe("an agreement about an order", () => {
 
     test("I-21 a maker that cancels counts the units that the buyer holds", () => {
       const deal = new Deal().make().handOver();
-      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, CANCEL), earningsOf(deal));
+      expectCost(deal, "Mia", agreeOp(deal, "Mia", kind, deal.cancellation()), earningsOf(deal));
     });
 
     test.each(["Cy", "Mia"] as const)("I-21 %s cancels an undelivered order at no cost", (name) => {
@@ -276,7 +276,7 @@ describe("an agreement about an order", () => {
     const order = it.ready();
     expect(it.order(order).inspectionEarned).toBeGreaterThan(1);
 
-    const proposal = it.withEarnings(order, { kind: "cancel" });
+    const proposal = it.withFacts(order, { kind: "cancel" });
     expectCost(it, "Cy", { kind: "order.propose", order, proposal }, 0);
   });
 

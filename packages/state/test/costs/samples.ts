@@ -1,6 +1,7 @@
 /** Successful transactions of every operation: those of the stories, and some on the largest records. */
 
 import { assert, DAY, must, toId } from "@touchmark/core";
+import { seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import {
   ANCESTORS_MAX,
   CHARACTERISTICS_MAX,
@@ -106,8 +107,12 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   }
   const ruling = { voidUnits: units, buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
   it.mustSend("Cy", { kind: "order.dispute", order, digest });
-  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: it.order(order).received });
-  const proposal = { kind: "settle", ruling: { ...ruling, buyerBps: 1 } };
+  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, ...seenUnits(it.order(order)) });
+  const proposal = {
+    kind: "settle",
+    ruling: { ...ruling, buyerBps: 1 },
+    handovers: it.order(order).handovers,
+  };
   it.mustSend("Mia", { kind: "order.propose", order, proposal });
   it.mustSend("Cy", { kind: "order.approve", order, proposal });
 }

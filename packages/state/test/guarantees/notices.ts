@@ -90,8 +90,14 @@ function rule(deal: Deal): boolean {
 
   const received = world.view.order(order)?.received;
   return (
-    world.send(by, { kind: "order.rule", order, ruling: fairOutcome(deal), digest: DOCUMENT, received }) ===
-    OK
+    world.send(by, {
+      kind: "order.rule",
+      order,
+      ruling: fairOutcome(deal),
+      digest: DOCUMENT,
+      received,
+      tendered: [],
+    }) === OK
   );
 }
 

@@ -119,10 +119,11 @@ export function* deliverOrder(deal: Deal): Stages {
 function propose(deal: Deal, by: string, voided: readonly Goods[]): void {
   const ruling = { voidUnits: voided.map((it) => it.id), buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
   const partChanges = sum(unitsOf(deal), (it) => it.partChanges ?? 0) || undefined;
+  const handovers = deal.world.view.order(deal.order)?.handovers;
   deal.act(by, "propose", {
     kind: "order.propose",
     order: deal.order,
-    proposal: { kind: "settle", ruling, partChanges },
+    proposal: { kind: "settle", ruling, partChanges, handovers },
   });
 }
 

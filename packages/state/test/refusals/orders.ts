@@ -40,7 +40,7 @@ function take(offer: Id<"offr">, quantity = 1) {
 }
 
 function rule(order: Id<"ordr">, ruling = RULING) {
-  return { kind: "order.rule", order, ruling, digest, received: [] } as const;
+  return { kind: "order.rule", order, ruling, digest, received: [], tendered: [] } as const;
 }
 
 function dispute(order: Id<"ordr">) {

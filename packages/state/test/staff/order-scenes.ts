@@ -17,7 +17,7 @@ export function proposalsOf(deal: Deal): readonly (readonly [string, Named])[] {
     "the best settlement for the buyer": deal.settlement({ buyerBps: BPS, bondBps: BPS }),
     "a settlement that voids every unit": deal.settlement({ voidUnits: units }),
     "a settlement that voids the first unit": deal.settlement({ voidUnits: units.slice(0, 1) }),
-    "a cancellation": { kind: "cancel" },
+    "a cancellation": deal.cancellation(),
     "a higher price": deal.amendment({ unitPrice: 2 * UNIT_PRICE }),
     "a lower price": deal.amendment({ unitPrice: UNIT_PRICE / 10 }),
     "fewer units at a higher price": deal.amendment({ quantity: 1, unitPrice: 2 * UNIT_PRICE }),

@@ -1,7 +1,7 @@
 /** Cy's order of two units from Mia, at 1,000 EUR each, in each state in which the two can agree on something. */
 import { DAY, type Id } from "@touchmark/core";
 import { BPS, type Named } from "@touchmark/engine";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
@@ -98,13 +98,21 @@ export class Deal extends FabricationFixture {
       order: this.id,
       ruling,
       digest: digestOf("reasons"),
-      received: this.order(this.id).received,
+      ...seenUnits(this.order(this.id)),
     });
     return this;
   }
 
   settlement(changes: Partial<Ruling> = {}): Named {
-    return { kind: "settle", ruling: { ...PAY_IN_FULL, ...changes } };
+    return {
+      kind: "settle",
+      ruling: { ...PAY_IN_FULL, ...changes },
+      handovers: this.order(this.id).handovers,
+    };
+  }
+
+  cancellation(): Named {
+    return { kind: "cancel", handovers: this.order(this.id).handovers };
   }
 
   amendment(changes: object): Named {

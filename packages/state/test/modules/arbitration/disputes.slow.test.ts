@@ -2,7 +2,7 @@ import { DAY, ZERO_DIGEST } from "@touchmark/core";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { plantRole, plantSameLegalEntity } from "../certification/world.ts";
@@ -27,7 +27,7 @@ const DISPUTES: Readonly<Record<string, () => Dispute>> = {
     return [
       it.ledger,
       "Backup",
-      { kind: "order.rule", order, ruling: PAY_IN_FULL, digest, received: it.order(order).received },
+      { kind: "order.rule", order, ruling: PAY_IN_FULL, digest, ...seenUnits(it.order(order)) },
     ];
   },
   file() {

@@ -2,6 +2,7 @@ import { DAY, must } from "@touchmark/core";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { accountOf } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -26,7 +27,7 @@ test("H-16 AR-6 a single arbiter can rule in the backup's term, and is paid once
   const order = it.disputed();
   it.ledger.wait(must(it.order(order).until, "a deadline") + 1n - it.ledger.now);
   const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 10_000, bondBps: 0 };
-  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: it.order(order).received });
+  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, ...seenUnits(it.order(order)) });
   it.ledger.wait(3n * DAY);
   expect([it.order(order).status, ...it.free("Arb")]).toEqual(["SETTLED", 600]);
   expect(accountOf(it.ledger.view, arbiter).dependents).toBe(dependents);

@@ -1,6 +1,7 @@
 import { DAY, type Id } from "@touchmark/core";
 import { canRead } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { type OrderProposal, orders, type Ruling } from "../../../src/records/orders.ts";
 import { change, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
@@ -25,7 +26,7 @@ function cheaper(it: FinanceFixture, order: Id<"ordr">): OrderProposal {
 
 /** Mia proposes, and the friendly buyer tries to approve. */
 function agree(it: FinanceFixture, order: Id<"ordr">, draft: OrderProposal): string {
-  const proposal = it.withEarnings(order, draft);
+  const proposal = it.withFacts(order, draft);
   it.mustSend("Mia", { kind: "order.propose", order, proposal });
   return it.code("Cy", { kind: "order.approve", order, proposal });
 }
@@ -136,7 +137,7 @@ test("FI-14 a ruling needs no consent, other payees lose nothing, and the shortf
     order,
     ruling: proposal.ruling,
     digest: digestOf("why"),
-    received: it.order(order).received,
+    ...seenUnits(it.order(order)),
   });
   const gains = it.gains(PAYEES, () => it.mustSend("Cy", { kind: "order.approve", order, proposal }));
   expect(gains).toEqual([2_697, 1_000, 348, 699, 240, 225]);

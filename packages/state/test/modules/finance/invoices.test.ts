@@ -3,6 +3,7 @@ import { businessTime, canRead, currencies, readAll } from "@touchmark/engine";
 import { accountOf, outage } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { amountDue } from "../../../src/modules/invoices/interest.ts";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { change, mergeLegalEntities, session } from "../../refusals/cases.ts";
@@ -75,7 +76,7 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     const order = it.ready({ paymentTerms: NET_60 });
     it.ledger.wait(12n * DAY);
-    const proposal = it.withEarnings(order, { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } });
+    const proposal = it.withFacts(order, { kind: "settle", ruling: { ...NO_RULING, buyerBps: 1_000 } });
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal });
     // Three started days cost 3% of 14,997, and the buyer keeps 10% of the remaining 13,035.
@@ -94,7 +95,7 @@ describe("payment terms", () => {
       order,
       ruling,
       digest: digestOf("why"),
-      received: it.order(order).received,
+      ...seenUnits(it.order(order)),
     });
     const receipt = it.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
     expect(eventsOf(receipt)).not.toContain("invoice.issued");

@@ -1,6 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import type { OrderProposal } from "../../../src/records/orders.ts";
 import { Deal, SHARE } from "../../attacks/deal.ts";
 import {
@@ -9,6 +8,7 @@ import {
   digest,
   dispute,
   propose,
+  settlement,
   shipped,
   signRuling,
   unitStates,
@@ -48,8 +48,7 @@ describe("FI-13 a return during a dispute", () => {
     };
   }
 
-  const voiding = (voidUnits: readonly Id<"unit">[]) =>
-    ({ kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits } }) as const;
+  const voiding = (deal: Case, voidUnits: readonly Id<"unit">[]) => settlement(deal, { voidUnits });
 
   test.each([
     [SHARE, "ok"],
@@ -87,7 +86,7 @@ describe("FI-13 a return during a dispute", () => {
 
   test("is possible once the financier has consented to a settlement that voids the units", () => {
     const { deal, takeBack, consentTo } = financed(3_000);
-    const proposal = voiding(deal.units);
+    const proposal = voiding(deal, deal.units);
     expect([propose(deal, "Mia", proposal), takeBack(deal.units)]).toEqual(["ok", "CONSENT_MISSING"]);
 
     consentTo(proposal);
@@ -96,15 +95,42 @@ describe("FI-13 a return during a dispute", () => {
     expect(unitStates(deal)).toEqual(["MADE Mia Mia", "MADE Mia Mia"]);
   });
 
+  test("from the carrier is possible with a consent to void one of the tendered units", () => {
+    const it = new FabricationFixture();
+    const deal = new Deal(it, { carrier: it.ledger.id("Moe") }).make().ship();
+    const advance = fundAdvance(deal, 3_000);
+    deal.accept("Moe");
+    it.mustSend("Moe", { kind: "order.deliver", order: deal.order });
+    dispute(deal).offer("Moe", "Mia");
+
+    const proposal = voiding(deal, [deal.first]);
+    expect(propose(deal, "Mia", proposal)).toBe("ok");
+    it.mustSend("Max", { kind: "advance.consent", advance, proposal });
+
+    const codes = deal.units.map((unit) => it.trySend("Mia", it.acceptOp(unit, { what: "custody" })));
+    expect(codes).toEqual(["ok", "CONSENT_MISSING"]);
+    expect(approve(deal, "Cy", proposal)).toBe("ok");
+    expect(unitStates(deal)).toEqual(["MADE Mia Mia", "LIVE Cy Cy"]);
+  });
+
+  test("with consent does not let the maker renew an earlier proposal that pays for the unit", () => {
+    const { deal, takeBack, consentTo } = financed(SHARE);
+    const discount = settlement(deal, { buyerBps: 2_000 });
+    consentTo(voiding(deal, deal.units));
+    expect(takeBack(deal.units)).toBe("ok");
+
+    expect(propose(deal, "Mia", discount)).toBe("TERMS_CHANGED");
+  });
+
   test("is not covered by a consent to void another unit", () => {
     const { deal, takeBack, consentTo } = financed(3_000);
-    consentTo(voiding([deal.first]));
+    consentTo(voiding(deal, [deal.first]));
     expect(takeBack(deal.units.slice(1))).toBe("CONSENT_MISSING");
   });
 
   test("is not covered by a consent to a settlement that pays more than the return leaves", () => {
     const { deal, takeBack, consentTo } = financed(SHARE, 1);
-    consentTo(voiding([deal.first]));
+    consentTo(voiding(deal, [deal.first]));
     expect(takeBack([deal.first])).toBe("CONSENT_MISSING");
   });
 

@@ -130,8 +130,12 @@ function cancelFinanced(world: World): WalkAction | undefined {
   const [{ order }, { buyer, maker }] = [found[1], record.terms];
   const proposal = world.find(orderProposals, order);
   if (proposal === undefined) {
-    const { inspectionEarned } = record;
-    return world.by(maker, { kind: "order.propose", order, proposal: { kind: "cancel", inspectionEarned } });
+    const { inspectionEarned, handovers } = record;
+    return world.by(maker, {
+      kind: "order.propose",
+      order,
+      proposal: { kind: "cancel", inspectionEarned, handovers },
+    });
   }
   if (record.proposal?.hasConsent !== true && world.chance(0.8)) return consent(world);
   const other = isSame(record.proposal?.by, buyer) ? maker : buyer;

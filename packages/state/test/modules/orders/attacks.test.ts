@@ -75,7 +75,7 @@ describe("attacks on orders", () => {
   test("A-8 a proposal cannot be approved after the status has changed", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped();
-    const proposal = fixture.withEarnings(order, SETTLE);
+    const proposal = fixture.withFacts(order, SETTLE);
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
     expect(fixture.code("Cy", { kind: "order.approve", order, proposal })).toBe("TERMS_CHANGED");
@@ -91,7 +91,7 @@ describe("attacks on orders", () => {
   test("A-8 a pending cancellation cannot be approved after shipping", () => {
     const fixture = new OrderFixture();
     const order = fixture.ready();
-    const proposal = fixture.withEarnings(order, { kind: "cancel" });
+    const proposal = fixture.withFacts(order, { kind: "cancel" });
     fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
     fixture.mustSend("Mia", { kind: "order.ship", order });
     expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("WRONG_STATUS");

@@ -1,7 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { plantAccount } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { reputationOf } from "../../../src/shared/reputation/counters.ts";
@@ -12,7 +12,14 @@ import { OrderFixture } from "./order-fixture.ts";
 const digest = digestOf("why");
 
 function ruleOp(order: Id<"ordr">, ruling: Partial<Ruling> = {}) {
-  return { kind: "order.rule", order, ruling: { ...PAY_IN_FULL, ...ruling }, digest, received: [] } as const;
+  return {
+    kind: "order.rule",
+    order,
+    ruling: { ...PAY_IN_FULL, ...ruling },
+    digest,
+    received: [],
+    tendered: [],
+  } as const;
 }
 
 function untilOf(fixture: OrderFixture, order: Id<"ordr">): bigint {
@@ -93,7 +100,7 @@ describe("rulings", () => {
       const fixture = new OrderFixture();
       const order = fixture.disputed();
       fixture.mustSend("Arb", ruleOp(order, ruling));
-      const agreed = fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL });
+      const agreed = fixture.withFacts(order, { kind: "settle", ruling: PAY_IN_FULL });
       fixture.mustSend("Cy", { kind: "order.propose", order, proposal: agreed });
       fixture.mustSend("Mia", { kind: "order.approve", order, proposal: agreed });
       expect(fixture.order(order).status).toBe("SETTLED");
@@ -137,7 +144,7 @@ describe("rulings", () => {
     fixture.mustSend("Moe", { kind: "order.deliver", order });
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     const voidUnits = [must(taken, "a unit"), must(carried, "a unit")];
-    fixture.mustSend("Arb", { ...ruleOp(order, { voidUnits }), received: fixture.order(order).received });
+    fixture.mustSend("Arb", { ...ruleOp(order, { voidUnits }), ...seenUnits(fixture.order(order)) });
     fixture.ledger.wait(3n * DAY);
     const [one, two, three] = [...voidUnits, must(third, "a unit")].map((it) =>
       fixture.ledger.view.get(units, it),

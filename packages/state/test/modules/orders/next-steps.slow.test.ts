@@ -11,7 +11,7 @@ import {
   type OrderAction,
   type Otherwise,
 } from "../../../src/modules/trade/orders/next-steps.ts";
-import { PAY_IN_FULL, type Settlement } from "../../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, type Settlement, seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { advances, invoices } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
@@ -38,7 +38,7 @@ const OPERATIONS: Readonly<Record<OrderAction, (it: RandomOrder) => Named | unde
   withdraw: () => ({ kind: "order.withdraw" }),
   make: () => ({ kind: "stub.open", quantity: 1 }),
   ship: () => ({ kind: "order.ship" }),
-  rule: ({ record }) => ({ kind: "order.rule", ruling: PAY_IN_FULL, digest, received: record.received }),
+  rule: ({ record }) => ({ kind: "order.rule", ruling: PAY_IN_FULL, digest, ...seenUnits(record) }),
   approveRuling: ({ record: { ruling } }) =>
     ruling && { kind: "order.approve", proposal: { kind: "settle", ruling: ruling.ruling } },
   confirm: () => ({ kind: "order.confirm" }),
@@ -52,11 +52,11 @@ const OPERATIONS: Readonly<Record<OrderAction, (it: RandomOrder) => Named | unde
   amend: ({ record: { terms } }) => ({ kind: "order.propose", proposal: { kind: "amend", terms } }),
   cancel: ({ fixture, order }) => ({
     kind: "order.propose",
-    proposal: fixture.withEarnings(order, { kind: "cancel" }),
+    proposal: fixture.withFacts(order, { kind: "cancel" }),
   }),
   settle: ({ fixture, order }) => ({
     kind: "order.propose",
-    proposal: fixture.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL }),
+    proposal: fixture.withFacts(order, { kind: "settle", ruling: PAY_IN_FULL }),
   }),
 };
 const ACTIONS = Object.keys(OPERATIONS) as readonly OrderAction[];

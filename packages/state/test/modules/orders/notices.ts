@@ -3,7 +3,7 @@ import { type Id, must } from "@touchmark/core";
 import { allows, type StateView } from "@touchmark/engine";
 import { expect } from "vitest";
 import { canTakeStep, type NextSteps, nextSteps } from "../../../src/modules/trade/orders/next-steps.ts";
-import { PAY_IN_FULL, type Settlement } from "../../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, type Settlement, seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { type Order, orders, type Ruling } from "../../../src/records/orders.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { expectMoneyConserved, free, held } from "../../support/money.ts";
@@ -68,9 +68,7 @@ export function disputeAndRule(it: OrderCase, name: string, change: Partial<Ruli
   const dispute = { kind: "order.dispute", order, digest };
   expect(codeOf(ledger.sendAny({ by: name, ops: [dispute], time }))).toBe("ok");
   expect(
-    codeOf(
-      ledger.send("Arb", { kind: "order.rule", order, ruling, digest, received: recordOf(it).received }),
-    ),
+    codeOf(ledger.send("Arb", { kind: "order.rule", order, ruling, digest, ...seenUnits(recordOf(it)) })),
   ).toBe("ok");
   waitForEnd(it);
 }

@@ -286,10 +286,16 @@ export class OrderFixture {
     return must(this.ledger.view.get(orders, id), "an order");
   }
 
-  /** the proposal as a client sends it now, with the inspector's earnings if it ends the order. */
-  withEarnings(id: Id<"ordr">, proposal: OrderProposal): OrderProposal {
-    const { inspectionEarned } = this.order(id);
-    return proposal.kind === "amend" || inspectionEarned === 0 ? proposal : { ...proposal, inspectionEarned };
+  /** the proposal as a client sends it now, with the inspector's earnings and the handovers if it ends the order. */
+  withFacts(id: Id<"ordr">, proposal: OrderProposal): OrderProposal {
+    if (proposal.kind === "amend") return proposal;
+
+    const { inspectionEarned, handovers } = this.order(id);
+    return {
+      ...proposal,
+      ...(inspectionEarned > 0 && { inspectionEarned }),
+      ...(handovers && { handovers }),
+    };
   }
 
   terms(id: Id<"ordr">): Terms {

@@ -1,5 +1,6 @@
 import { DAY, Duration, type Id, must, Prng, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -29,7 +30,7 @@ function settle(fixture: OrderFixture, order: Id<"ordr">, isRuled: boolean, rand
   const voidUnits = units.slice(0, random.below(units.length + 1));
   const ruling = { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
   const outcome = { kind: "settle", ruling } as const;
-  const proposal = isRuled ? outcome : fixture.withEarnings(order, outcome);
+  const proposal = isRuled ? outcome : fixture.withFacts(order, outcome);
   if (isRuled) {
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     fixture.mustSend("Arb", {
@@ -37,7 +38,7 @@ function settle(fixture: OrderFixture, order: Id<"ordr">, isRuled: boolean, rand
       order,
       ruling,
       digest,
-      received: fixture.order(order).received,
+      ...seenUnits(fixture.order(order)),
     });
   } else fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
   fixture.mustSend("Mia", { kind: "order.approve", order, proposal });

@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/ledger/ledger.ts";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
+import { PAY_IN_FULL, seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { proposalDigest } from "../../../src/modules/trade/orders/proposals.ts";
 import {
   orderDocuments,
@@ -31,7 +31,7 @@ function amendProposal(fixture: OrderFixture, order: Id<"ordr">, change: object)
 
 /** The buyer proposes and the maker approves. Returns the first refusal code, or "ok". */
 function agree(fixture: OrderFixture, order: Id<"ordr">, change: Proposal): string {
-  const proposal = fixture.withEarnings(order, change);
+  const proposal = fixture.withFacts(order, change);
   const proposed = fixture.code("Cy", { kind: "order.propose", order, proposal });
   return proposed === "ok" ? fixture.code("Mia", { kind: "order.approve", order, proposal }) : proposed;
 }
@@ -122,7 +122,7 @@ describe("proposals", () => {
         order,
         ruling,
         digest: digestOf("why"),
-        received: fixture.order(order).received,
+        ...seenUnits(fixture.order(order)),
       });
       return order;
     };

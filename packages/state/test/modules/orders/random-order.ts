@@ -1,6 +1,7 @@
 import { DAY, Duration, equalBytes, HOUR, type Id, must, type Prng } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { type Order, orderProposals, type Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Ledger } from "../../support/ledger.ts";
@@ -185,7 +186,7 @@ export class RandomOrder implements OrderCase {
 
   private negotiate(): void {
     const { random, ledger } = this;
-    const { terms, status, advance, inspectionEarned } = this.record;
+    const { terms, status, advance, inspectionEarned, handovers } = this.record;
     const pending = ledger.view.get(orderProposals, this.order);
     if (pending !== undefined && random.below(2) === 0) {
       if (advance !== undefined) this.send("Max", { kind: "advance.consent", advance, proposal: pending });
@@ -199,10 +200,10 @@ export class RandomOrder implements OrderCase {
     };
     const proposal = ["ACCEPTED", "MAKING"].includes(status)
       ? random.pick([
-          { kind: "cancel", inspectionEarned },
+          { kind: "cancel", inspectionEarned, handovers },
           { kind: "amend", terms: amended },
         ])
-      : { kind: "settle", ruling: this.ruling(), inspectionEarned };
+      : { kind: "settle", ruling: this.ruling(), inspectionEarned, handovers };
     this.send(random.pick(SIDES), { kind: "order.propose", proposal });
     this.earnedAtProposal = inspectionEarned;
   }
@@ -212,8 +213,8 @@ export class RandomOrder implements OrderCase {
     const isInspectedFirst = this.random.below(2) === 0;
     if (isInspectedFirst) this.inspect();
 
-    const { inspectionEarned } = this.record;
-    const proposal = { kind: "cancel", inspectionEarned };
+    const { inspectionEarned, handovers } = this.record;
+    const proposal = { kind: "cancel", inspectionEarned, handovers };
     this.send("Cy", { kind: "order.propose", proposal });
     this.earnedAtProposal = inspectionEarned;
 
@@ -225,12 +226,12 @@ export class RandomOrder implements OrderCase {
     if (this.record.status !== "DISPUTED") return;
 
     const ruling = { ...this.ruling(), inspectionBps: this.bps() };
-    const { received } = this.record;
-    this.seenByArbiter = received;
+    const seen = seenUnits(this.record);
+    this.seenByArbiter = seen.received;
 
     // Units change hands before the signed ruling is executed.
     for (let moves = this.random.below(3); moves > 0; moves--) this.handOver();
-    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest, received });
+    for (const by of ["Arb", "Backup"]) this.send(by, { kind: "order.rule", ruling, digest, ...seen });
   }
 
   private dismiss(): void {

@@ -1,5 +1,6 @@
 import { addNanos, DAY, Duration } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
 describe("worked example: a direct order of three units", () => {
@@ -38,7 +39,7 @@ describe("worked example: a direct order of three units", () => {
       order,
       ruling,
       digest: fixture.terms(order).termsDigest,
-      received: fixture.order(order).received,
+      ...seenUnits(fixture.order(order)),
     });
     fixture.ledger.wait(3n * DAY);
     expect(fixture.order(order).status).toBe("SETTLED");

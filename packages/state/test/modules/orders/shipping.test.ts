@@ -1,5 +1,6 @@
 import { DAY, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { orderProposals } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -93,7 +94,7 @@ describe("shipping", () => {
   /** Settles the order by agreement and returns the late penalty. */
   function penaltyOf(fixture: OrderFixture, order: Id<"ordr">, voidUnits: readonly Id<"unit">[]): unknown {
     const ruling = { voidUnits, buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
-    const proposal = fixture.withEarnings(order, { kind: "settle", ruling });
+    const proposal = fixture.withFacts(order, { kind: "settle", ruling });
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
     const { events } = fixture.mustSend("Cy", { kind: "order.approve", order, proposal });
     fixture.expectInvariants();
@@ -205,7 +206,7 @@ describe("undisputed orders", () => {
       order,
       ruling,
       digest,
-      received: fixture.order(order).received,
+      ...seenUnits(fixture.order(order)),
     });
     const take = (it: Id<"unit"> | undefined) =>
       fixture.code("Cy", { kind: "stub.take", order, unit: must(it, "a unit") });

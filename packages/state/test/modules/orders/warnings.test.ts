@@ -29,7 +29,7 @@ test("A-6 attack: a recalled unit can be confirmed only by acknowledging all its
 test("A-8 attack: a settlement that the buyer proposed does not cover a later recall", () => {
   const it = new OrderFixture();
   const order = it.shipped();
-  const before = it.withEarnings(order, { kind: "settle", ruling: PAY_IN_FULL });
+  const before = it.withFacts(order, { kind: "settle", ruling: PAY_IN_FULL });
   it.mustSend("Cy", { kind: "order.propose", order, proposal: before });
   recall(it, order, "Mia");
   expect(it.code("Mia", { kind: "order.approve", order, proposal: before })).toBe("WARNING_UNACKNOWLEDGED");

@@ -1,5 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { bids } from "../../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
@@ -101,8 +102,8 @@ describe.each([open, sealed])("the kit fee of $kind", ({ publish, op, place, awa
     const digest = digestOf("worthless");
     const ruling = { voidUnits: [], buyerBps: 10_000, feeOnBuyerBps: 0, bondBps: 0 };
     it.mustSend("Cy", { kind: "order.dispute", order, digest });
-    const { received } = it.order(order);
-    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received });
+    const seen = seenUnits(it.order(order));
+    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest, ...seen });
 
     expect(settledOutcome(it, order)).toMatchObject({ penalty: 1_500, earned: 0 });
     // The buyer pays only the fund's share, the royalties and the kit fee.

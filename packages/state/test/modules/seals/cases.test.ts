@@ -1,6 +1,7 @@
 import { DAY, must, toId } from "@touchmark/core";
 import { arbiterRoster, readAll } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { designs } from "../../../src/records/designs.ts";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -168,7 +169,7 @@ describe("orders with suspect seals", () => {
       order,
       ruling,
       digest: digestOf("why"),
-      received: fixture.order(order).received,
+      ...seenUnits(fixture.order(order)),
     });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);

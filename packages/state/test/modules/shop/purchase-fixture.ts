@@ -3,6 +3,7 @@ import { canRead, type Keyspace } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { rateCards } from "../../../src/modules/shop/records.ts";
+import { seenUnits } from "../../../src/modules/trade/orders/outcome.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
@@ -113,11 +114,12 @@ export class PurchaseFixture extends OrderFixture {
   rule(order: Id<"ordr">, change: Partial<Ruling>): void {
     const [ruling, digest] = [{ ...NO_RULING, ...change }, digestOf("why")];
     this.mustSend("Cy", { kind: "order.dispute", order, digest });
-    this.mustSend("Arb", { kind: "order.rule", order, ruling, digest, received: this.order(order).received });
+    this.mustSend("Arb", { kind: "order.rule", order, ruling, digest, ...seenUnits(this.order(order)) });
     this.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
   }
 
-  agree(order: Id<"ordr">, proposal: OpOf<"order.propose">["proposal"]): void {
+  agree(order: Id<"ordr">, change: OpOf<"order.propose">["proposal"]): void {
+    const proposal = this.withFacts(order, change);
     this.mustSend("Mia", { kind: "order.propose", order, proposal });
     this.mustSend("Cy", { kind: "order.approve", order, proposal });
   }

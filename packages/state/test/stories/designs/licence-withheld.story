@@ -15,7 +15,7 @@ when  | who    | action                                                         
 +1 s  | Max    | rfq.reveal bid=maxs unitPrice=5000 dueAt=due salt=digest(Max) -> ordr one | ok; order.placed maker=Max
 @40 d | clock  | waits                                                                    | runs order.periodEnds order=one; order.statusChanged status=OVERDUE
 +1 s  | Max    | order.dispute order=one digest=digest(no licence)                        | ok; order.disputed by=Max
-+1 d  | Arb    | order.rule order=one ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=10000 bondBps=0} digest=digest(no licence) received=[] | ok
++1 d  | Arb    | order.rule order=one ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=10000 bondBps=0} digest=digest(no licence) received=[] tendered=[] | ok
 +3 d  | clock  | waits                                                                    | runs order.periodEnds order=one; order.settled units=0 forfeited=0
       | expect | balance Max EUR free=2000 held=0                                         |
       | expect | balance Ben EUR free=9900 held=0                                         |

@@ -8,9 +8,9 @@ when | who    | action                                            | result
 =    | Cy     | file.registerEvidence order=three size=5000 mediaType=image/png digest=digest(locked photo)
                 ... encryption={plainDigest=digest(photo) threshold=0 ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[]}
                 ... | ok; file.granted grantee=Arb
-+1 d | Backup | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons) received=[]
++1 d | Backup | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons) received=[] tendered=[]
                 ... | NOT_YOURS
-=    | Arb    | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons) received=[]
+=    | Arb    | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons) received=[] tendered=[]
                 ... | ok; order.ruled by=Arb voided=1
 +3 d | clock  | waits                                             | runs order.periodEnds order=three;
                 ... order.settled units=2 voided=1 gross=9998 fund=150 royalties=698 kitFee=160 earned=5994

@@ -9,9 +9,9 @@ when  | who    | action                                                 | result
       | expect | balance Cy EUR free=29400 held=600                     |
 @53 d | Mia    | order.dispute order=three digest=digest(no material)   | ok; order.disputed by=Mia
 @67 d | clock  | waits                                                  | runs order.periodEnds order=three; order.reassigned backupArbiter=Backup
-+1 d | Arb | order.rule order=three ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=0 bondBps=10000} digest=digest(late) received=[]
++1 d | Arb | order.rule order=three ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=0 bondBps=10000} digest=digest(late) received=[] tendered=[]
                  ... | NOT_YOURS
-= | Backup | order.rule order=three ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=0 bondBps=10000} digest=digest(reasons) received=[]
+= | Backup | order.rule order=three ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=0 bondBps=10000} digest=digest(reasons) received=[] tendered=[]
                  ... | ok; order.ruled by=Backup
 +3 d  | clock  | waits                                                  | runs order.periodEnds order=three; order.settled units=0 forfeited=400
       | expect | balance Cy EUR free=30400 held=0                       |

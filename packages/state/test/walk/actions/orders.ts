@@ -271,7 +271,7 @@ function drawRuling(world: World, { units }: Order): Ruling {
 
 const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-function proposals({ terms, units, ruling, inspectionEarned }: Order): readonly OrderProposal[] {
+function proposals({ terms, units, ruling, inspectionEarned, handovers }: Order): readonly OrderProposal[] {
   const { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest } = terms;
   const unchanged = { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest };
   const changes = [
@@ -283,9 +283,9 @@ function proposals({ terms, units, ruling, inspectionEarned }: Order): readonly 
   ];
   const settlements = [AS_AGREED, { ...AS_AGREED, voidUnits: units.slice(0, 1), buyerBps: 2_500 }];
   return [
-    { kind: "cancel", inspectionEarned },
+    { kind: "cancel", inspectionEarned, handovers },
     ...changes.map((it) => ({ kind: "amend", terms: { ...unchanged, ...it } }) as const),
-    ...settlements.map((it) => ({ kind: "settle", ruling: it, inspectionEarned }) as const),
+    ...settlements.map((it) => ({ kind: "settle", ruling: it, inspectionEarned, handovers }) as const),
     ...(ruling === undefined ? [] : [{ kind: "settle", ruling: ruling.ruling } as const]),
   ];
 }
@@ -416,12 +416,14 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
       (order, record, world) => {
         // Units can change hands after the arbiter has seen the order.
         const received = world.chance(0.5) ? record.received : record.units.filter(() => world.chance(0.5));
+        const tendered = record.units.filter(() => world.chance(0.25));
         return {
           kind: "order.rule",
           order,
           ruling: drawRuling(world, record),
           digest: world.digest(),
           received,
+          tendered,
         };
       },
     ),

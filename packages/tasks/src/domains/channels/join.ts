@@ -140,6 +140,7 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
   if (validator === undefined) {
     await confirm();
   } else {
+    if (isOpen) await warnOfRetiredKey(main, genesis, validator.publicKey);
     await claim(main, run, id, validator, async () => {
       await confirm();
       return record === undefined ? [op("channel.register", { registration })] : [];
@@ -148,24 +149,49 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
   return await main.require(channels, id);
 }
 
-/** H-3: claims a new validator key of a member, unless it is claimed already. */
+/** Not a refusal, because a returning member's new key looks the same until the channel has anchored it. */
+async function warnOfRetiredKey(
+  main: TaskClient,
+  { id, body }: ChannelGenesis,
+  key: Uint8Array,
+): Promise<void> {
+  if (!(await isRetiredChannelKey(main, id, key))) return;
+
+  const { name } = body;
+  main.warn(
+    `You are not a member of ${name} now. If you were removed while you had this node key, it cannot be used again: run \`touchmark node recover key --channel ${name}\`, and ask to join again.`,
+  );
+}
+
+/** H-3: claims a new validator key of a current or former member, unless it is claimed already. */
 export async function claimChannelValidator(
   main: TaskClient,
-  id: Id<"chan">,
+  genesis: ChannelGenesis,
   validator: AsyncSigner,
 ): Promise<void> {
-  // H-22: the claim would make a guest a member, without the warning of `channel join`.
-  const { name, accounts } = await main.require(channels, id);
-  if (!includesId(accounts, await main.me())) {
+  const { id } = genesis;
+  const record = await main.require(channels, id);
+  const me = await main.me();
+
+  // H-22: the claim would make a guest a member, without the checks of `channel join`.
+  if (!includesId(record.accounts, me)) {
     throw new InputError(
-      `you have never been a member of the channel ${name}`,
+      `you have never been a member of the channel ${record.name}`,
       "To become one, join the channel with an invitation.",
       "NOT_YOURS",
     );
   }
 
   await main.run("channel.claimValidator", [id, validator.publicKey], (run) =>
-    claim(main, run, id, validator, () => Promise.resolve([])),
+    claim(main, run, id, validator, async () => {
+      // H-22: not a refusal, because an honest member is also missing if its rotation was anchored before its claim.
+      if (!record.members.some((it) => equalBytes(it.account, me))) {
+        const founders = await verifyFounders(main, genesis, true);
+        const summary = await summaryOf(main, { genesis, validator }, founders, record);
+        await main.confirmNow(await withPastAsTerms(main, summary, founders, record));
+      }
+      return [];
+    }),
   );
 }
 

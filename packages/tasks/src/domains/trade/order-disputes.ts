@@ -9,6 +9,7 @@ import {
   acknowledgementOfUnit,
   BPS,
   escrowTotal,
+  includesId,
   isInProduction,
   isProposalOutdated,
   type Op,
@@ -23,6 +24,7 @@ import {
   pendingOutcome,
   publicUnits,
   type Ruling,
+  seenUnits,
   settlementOf,
   units,
 } from "@touchmark/state";
@@ -31,6 +33,7 @@ import { amountEntry, dateEntry } from "../../fields/entries.ts";
 import { field } from "../../fields/field.ts";
 import { lookUpId } from "../../fields/records.ts";
 import { participantName } from "../../records/names.ts";
+import { sealCheckWarnings } from "../../records/ordered-units.ts";
 import type { TaskClient } from "../../runtime/client.ts";
 import type { Field, Values } from "../../runtime/field.ts";
 import { withProvenState } from "../../runtime/proven-state.ts";
@@ -347,12 +350,13 @@ export const ruleOnOrder = task({
         lines,
         notes: [
           ...(await describeReceivedUnits(client, order, ruling)),
+          "If the maker takes back a received or tendered unit before the ruling is recorded, the buyer does not pay for it.",
           ...notes,
           `A ruling cannot be changed. It takes effect in ${delay} without further steps. Either side can apply it sooner.`,
         ],
       });
 
-      return op("order.rule", { order: id, ruling, digest, received: order.received });
+      return op("order.rule", { order: id, ruling, digest, ...seenUnits(order) });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Recorded the ruling."),
   output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
@@ -463,10 +467,19 @@ export const proposeOrderChange = task({
   }),
 });
 
+/** Whether the buyer would pay for a unit that it has not received, or keep one that it does not pay for. */
+function separatesGoodsFromPayment(order: Order, proposal: OrderProposal): boolean {
+  if (proposal.kind !== "settle") return order.received.length > 0;
+
+  const { voidUnits } = proposal.ruling;
+  return order.units.some((it) => includesId(voidUnits, it) === includesId(order.received, it));
+}
+
 /** Whether the proposal states something that another party may have changed since a dry run. */
 function statesChangeableFacts(order: Order, proposal: OrderProposal): boolean {
   if (proposal.kind === "amend") return false;
   if (isInProduction(order) && proposal.inspectionEarned !== undefined) return true;
+  if (proposal.handovers !== undefined && separatesGoodsFromPayment(order, proposal)) return true;
   return proposal.kind === "settle" && (proposal.acknowledged ?? proposal.partChanges) !== undefined;
 }
 
@@ -495,13 +508,13 @@ async function withUnitState(
 
 /** An absent term of an amendment keeps its value. */
 function proposalOf(client: TaskClient, order: Order, change: OrderChange): OrderProposal {
-  const { terms, ruling, inspectionEarned } = order;
+  const { terms, ruling, inspectionEarned, handovers } = order;
   const kind = kindOfChange(change);
-  const earnings = inspectionEarned > 0 && { inspectionEarned };
-  if (kind === "cancel") return { kind, ...earnings };
+  const facts = { ...(inspectionEarned > 0 && { inspectionEarned }), ...(handovers && { handovers }) };
+  if (kind === "cancel") return { kind, ...facts };
   if (kind === "settle") {
     const feeOnBuyerBps = ruling?.ruling.feeOnBuyerBps ?? BPS / 2;
-    return { kind, ruling: rulingOf(change, { feeOnBuyerBps }), ...earnings };
+    return { kind, ruling: rulingOf(change, { feeOnBuyerBps }), ...facts };
   }
 
   const {
@@ -539,7 +552,12 @@ async function proposalSummary(client: TaskClient, verb: string, order: Order, p
   }
   const title = `${verb} to ${proposal.kind} the order for ${await describeGoods(client, terms)}`;
   const { lines, notes = [] } = await describeProposal(client, order, proposal);
-  return { title, lines, notes: [...held, ...notes] };
+  if (proposal.kind !== "settle") return { title, lines, notes: [...held, ...notes] };
+
+  const received = await describeReceivedUnits(client, order, proposal.ruling);
+  const { payable } = settlementOf(order, proposal.ruling, client.now());
+  const warnings = await sealCheckWarnings(client, terms, payable);
+  return { title, lines, notes: [...received, ...notes], warnings };
 }
 
 export const approveOrderChange = task({

@@ -23,7 +23,7 @@ async function serialsOf(client: TaskClient, ids: Order["units"]): Promise<strin
   return serials.join(", ");
 }
 
-/** A-7: the state of the units on which an arbiter's ruling relies. */
+/** A-7, A-8: the state of the units on which a ruling or an agreed settlement relies. */
 export async function describeReceivedUnits(
   client: TaskClient,
   order: Order,
@@ -33,9 +33,6 @@ export async function describeReceivedUnits(
   const notes = [
     `Units that the buyer has received and not returned: ${received.length} of ${units.length}.`,
   ];
-  if (received.length > 0) {
-    notes.push("If the maker takes one back before the ruling is recorded, the buyer does not pay for it.");
-  }
 
   const { payable } = settlementOf(order, ruling, client.now());
   const absent = payable.filter((it) => !received.some((other) => equalBytes(it, other)));

@@ -17,8 +17,8 @@
  * - Opening a dispute takes no money, because both sides prepaid the arbiter's fee. An empty or frozen account can
  *   therefore still dispute.
  * - Only the current arbiter can rule, and only once. A ruling moves no money until the order settles.
- * - Units can change hands while the arbiter decides. The ruling is then adapted instead of refused, or a party could
- *   block it until the term ends.
+ * - Units can change hands while the arbiter decides. A ruling therefore names the received and the tendered units,
+ *   and is adapted instead of refused, or a party could block it until the term ends.
  */
 
 import { bytesToKey, digestSchema, equalBytes, type Id, must, trailing } from "@touchmark/core";
@@ -142,24 +142,32 @@ export function checkListedUnits(order: Order, listed: Order["units"]): void {
 export const rule = operation({
   name: "order.rule",
   number: 618,
-  fields: { order: orderId, ruling: rulingSchema, digest: digestSchema, received: trailing(orderUnits) },
+  fields: {
+    order: orderId,
+    ruling: rulingSchema,
+    digest: digestSchema,
+    received: trailing(orderUnits),
+    tendered: trailing(orderUnits),
+  },
   who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Rule on a disputed order. List the units that the buyer need not pay for, and waive any part of the late penalty. Divide the maker's and the inspector's earnings, the bond and the arbiter's fee. `received` is required, and lists the units that you saw as received. One that the maker has since taken back is void, and a void unit that the buyer has since accepted is not scrapped. The ruling cannot be replaced, and takes effect after the `settlementDelay` parameter.",
+    "Rule on a disputed order. List the units that the buyer need not pay for, and waive any part of the late penalty. Divide the maker's and the inspector's earnings, the bond and the arbiter's fee. `received` and `tendered` are required. They list the units that you saw as received, and as only tendered. One that the maker has since taken back is void, and a void unit that the buyer has since accepted is not scrapped. The ruling cannot be replaced, and takes effect after the `settlementDelay` parameter.",
   codes: ["INVALID_VOID_UNITS", "TERMS_INCOMPLETE"],
   events: [statusChanged, ruled],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  run(ctx, { order: id, ruling, digest, received }) {
+  run(ctx, { order: id, ruling, digest, received, tendered }) {
     const order = requireStep(ctx, id, "rule");
     const by = currentArbiter(order);
     requireArbiter(ctx, by);
     check(received !== undefined, "TERMS_INCOMPLETE", { missing: "the list of received units" });
+    check(tendered !== undefined, "TERMS_INCOMPLETE", { missing: "the list of tendered units" });
     checkListedUnits(order, received);
+    checkListedUnits(order, tendered);
     checkListedUnits(order, ruling.voidUnits);
 
-    const adapted = adaptRuling(order, ruling, received);
+    const adapted = adaptRuling(order, ruling, { received, tendered });
     // The delay gives buyer and maker time to agree on something else.
     const until = fromNow(ctx, "settlementDelay");
     changeOrder(ctx, id, { ruling: { by, at: ctx.now, ...adapted }, until, status: "RULED" });

@@ -2,6 +2,8 @@
  * Hooks through which the fabrication, units and seals modules update an order. A hook may advance the
  * order's status, but never moves money. Hooks that take an optional order do nothing if it is absent or has
  * ended.
+ *
+ * A handover by buyer or maker also invalidates every signature on an earlier proposal to settle or cancel (A-8).
  */
 
 import { Amount, equalBytes, type Id } from "@touchmark/core";
@@ -103,16 +105,23 @@ export function unitInspected(ctx: Context, id: OptionalOrderId, isFirst: boolea
   if (isFirst) changeOrder(ctx, id, { inspectionEarned: Amount.of(Math.min(earned, terms.inspectionFee)) });
 }
 
+/** A-8: a proposal states this count, so a party cannot repeat an earlier one to use an approval that is already signed. */
+function countHandover(ctx: Context, id: Id<"ordr">): Order {
+  const { handovers = 0 } = ctx.require(orders, id);
+  return changeOrder(ctx, id, { handovers: handovers + 1 });
+}
+
 /**
  * A-8: call when a unit is taken, refused or given up. One side could otherwise approve a payment for goods that the
  * buyer has since given up, or a refund for goods that it has since taken. Third parties cannot end a proposal.
  */
-function dropProposalToEnd(ctx: Context, id: OptionalOrderId): void {
+function recordHandover(ctx: Context, id: OptionalOrderId): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
-  const order = ctx.require(orders, id);
-  const isParty = includesId([order.terms.buyer, order.terms.maker], ctx.acting);
+  const { buyer, maker } = ctx.require(orders, id).terms;
+  const isParty = includesId([buyer, maker], ctx.acting);
   if (!isParty) return;
 
+  const order = countHandover(ctx, id);
   const kind = ctx.get(orderProposals, id)?.kind;
   if (kind === "settle" || kind === "cancel") replaceOrder(ctx, id, { ...order, proposal: undefined });
 }
@@ -124,7 +133,7 @@ function dropProposalToEnd(ctx: Context, id: OptionalOrderId): void {
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms, status } = ctx.require(orders, id);
-  if (equalBytes(ctx.acting, terms.buyer)) dropProposalToEnd(ctx, id);
+  if (equalBytes(ctx.acting, terms.buyer)) recordHandover(ctx, id);
   const isTender = equalBytes(to, terms.buyer) && equalBytes(ctx.acting, terms.carrier ?? terms.maker);
   if (isTender && status !== "DELIVERED" && status !== "OVERDUE") recordTender(ctx, id, [unit]);
 }
@@ -135,7 +144,7 @@ export function custodyRefused(ctx: Context, id: OptionalOrderId, unit: Id<"unit
   const { terms, status, received } = ctx.require(orders, id);
   const isRefusal = equalBytes(ctx.acting, terms.buyer) && !includesId(received, unit);
   if (isRefusal && status === "SHIPPED") dropDelivery(ctx, id, unit);
-  dropProposalToEnd(ctx, id);
+  recordHandover(ctx, id);
 }
 
 function dropDelivery(ctx: Context, id: Id<"ordr">, unit: Id<"unit">): void {
@@ -146,12 +155,6 @@ function dropDelivery(ctx: Context, id: Id<"ordr">, unit: Id<"unit">): void {
 
 function earningsUnder(ctx: Context, order: Order, outcome: Ruling): Amount {
   return settlementOf(order, outcome, ctx.now).division.earned;
-}
-
-/** What the maker earns if nobody acts any more. */
-function expectedEarnings(ctx: Context, order: Order): Amount {
-  const outcome = order.status === "DISPUTED" ? outcomeWithoutRuling(order) : pendingOutcome(order);
-  return earningsUnder(ctx, order, outcome);
 }
 
 /**
@@ -172,11 +175,20 @@ function requireAdvanceCovered(ctx: Context, before: Order, after: Order): void 
 }
 
 /** FI-13: whether the financier has consented to a settlement that voids the unit, and pays no more than is left. */
-function isConsentedReturn(ctx: Context, id: Id<"ordr">, after: Order, unit: Id<"unit">): boolean {
+function isConsentedReturn(
+  ctx: Context,
+  id: Id<"ordr">,
+  before: Order,
+  after: Order,
+  unit: Id<"unit">,
+): boolean {
   const proposal = after.proposal?.hasConsent === true ? ctx.get(orderProposals, id) : undefined;
   if (proposal?.kind !== "settle" || !includesId(proposal.ruling.voidUnits, unit)) return false;
 
-  return earningsUnder(ctx, after, proposal.ruling) <= expectedEarnings(ctx, after);
+  // The outcome without a ruling pays only for received units, so no other return can reduce it.
+  const reducesFallback = before.status === "DISPUTED" && includesId(before.received, unit);
+  const left = reducesFallback ? outcomeWithoutRuling(after) : pendingOutcome(after);
+  return earningsUnder(ctx, after, proposal.ruling) <= earningsUnder(ctx, after, left);
 }
 
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
@@ -197,10 +209,13 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
     const after = ctx.require(orders, id);
     countReturn(ctx, id, before, after);
     // The proposal stays, because its consent must also cover the other units that it voids.
-    if (isConsentedReturn(ctx, id, after, unit)) return;
+    if (isConsentedReturn(ctx, id, before, after, unit)) {
+      countHandover(ctx, id);
+      return;
+    }
     requireAdvanceCovered(ctx, before, after);
   }
-  dropProposalToEnd(ctx, id);
+  recordHandover(ctx, id);
   if (!isNewReceipt) return;
   changeOrder(ctx, id, { received: [...received, unit] });
   recordTender(ctx, id, [unit]);

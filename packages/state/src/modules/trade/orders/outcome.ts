@@ -51,19 +51,37 @@ export function outcomeWithoutRuling({ units, received }: Order): Ruling {
   return { ...PAY_IN_FULL, voidUnits: without(units, received), waivedBps: BPS };
 }
 
+/** A-7: the state of the units on which a ruling relies. `tendered` need not repeat the received units. */
+export interface SeenUnits {
+  readonly received: Units;
+  readonly tendered: Units;
+}
+
+function tenderedUnits({ tendered }: Order): Units {
+  return tendered.map((it) => it.unit);
+}
+
+/** What an arbiter that reads the order now must name in its ruling. */
+export function seenUnits(order: Order): SeenUnits {
+  const { received } = order;
+  return { received, tendered: without(tenderedUnits(order), received) };
+}
+
 /**
- * A-7: adapts a ruling to the units that have changed hands since the arbiter saw `seen` as received. Refusing the
- * ruling instead would let a party block it until the term ends.
+ * A-7: adapts a ruling to the units that have changed hands since the arbiter saw them. Refusing the ruling instead
+ * would let a party block it until the term ends.
  */
 export function adaptRuling(
-  { received }: Order,
+  order: Order,
   signed: Ruling,
-  seen: Units,
+  seen: SeenUnits,
 ): { readonly ruling: Ruling; readonly spared?: Units } {
-  const takenBack = without(seen, received);
+  const fromBuyer = without(seen.received, order.received);
+  const fromCarrier = without(seen.tendered, tenderedUnits(order));
+  const takenBack = [...fromBuyer, ...without(fromCarrier, fromBuyer)];
   const ruling = { ...signed, voidUnits: [...signed.voidUnits, ...without(takenBack, signed.voidUnits)] };
 
-  const acceptedSince = without(received, seen);
+  const acceptedSince = without(order.received, seen.received);
   const spared = common(signed.voidUnits, acceptedSince);
   return spared.length === 0 ? { ruling } : { ruling, spared };
 }
