@@ -143,6 +143,7 @@ const FULL_REFUND = {
   kind: "settle",
   ruling: { ...PAY_IN_FULL, buyerBps: 10_000, bondBps: 10_000 },
   inspectionEarned: 1_200,
+  handovers: 3,
 };
 
 const ORDERS: Scenes = {

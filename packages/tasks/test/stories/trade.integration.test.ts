@@ -296,6 +296,7 @@ taskStories("trade", {
     const { err } = await story.attempt('order propose "Wheel module" --refund 10% --as cy --json');
     expect(await story.json('order approve "Wheel module" --as mia')).toMatchObject({ status: "SETTLED" });
     expect(err).toContain("Changes to the units' parts so far: 2.");
+    expect(err).toContain("The buyer pays for units that it has not accepted, or has returned");
     expect(err).toContain('"terms":"');
   },
 
