@@ -169,7 +169,7 @@ test("H-22 a removed founder that replaces a validator key claims it only after 
   expect((await replaceKey(channel, "bolt", termsIn(advice))).code).toBe("ok");
 });
 
-test("H-22 a removed founder that joins with its old key is told that it needs a new one", async () => {
+test("H-22 a removed founder that joins with its old key is warned that it needs a new one", async () => {
   const channel = TestChannel.open(main, { members: FOUR_MEMBERS });
   channel.removeMember("bolt");
   channel.anchor();
