@@ -6,6 +6,7 @@
 import { LEDGER_VERSION } from "@touchmark/state";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { readReleases } from "../../scripts/release/releases.ts";
+import { programDigest } from "../../scripts/release/rule-check.ts";
 import { dashboardQueries } from "../support/monitoring.ts";
 import {
   addFounder,
@@ -17,9 +18,16 @@ import {
   nodeUrl,
 } from "./support/consortium.ts";
 import { recordedArchive } from "./support/downloads.ts";
-import { FIRST_UNIT, type FirstDay, liveFirstDay, MINTED_EUROS, MODEL } from "./support/first-day.ts";
+import {
+  confirm,
+  FIRST_UNIT,
+  type FirstDay,
+  liveFirstDay,
+  MINTED_EUROS,
+  MODEL,
+} from "./support/first-day.ts";
 import { addFollower, FOLLOWER_HOST, objectsInBucket } from "./support/follower.ts";
-import { guideBlock, guideCommand } from "./support/guides.ts";
+import { guideBlock, guideCommand, ROOT } from "./support/guides.ts";
 import type { Host } from "./support/host.ts";
 import { delayPods, publishImage, startCluster } from "./support/kubernetes.ts";
 import { ROUND_TRIP_MS } from "./support/link-delay.ts";
@@ -32,6 +40,7 @@ import {
   nodeHostOf,
   recoverPod,
   removeFirstHome,
+  replaceBuild,
   replacePodKey,
   restartService,
   restoreService,
@@ -41,12 +50,15 @@ import {
   upgradePod,
   upgradeService,
 } from "./support/operators.ts";
+import { OTHER_DIGEST, writeOtherBuild } from "./support/other-build.ts";
 import { Prometheus } from "./support/prometheus.ts";
 import { Site } from "./support/site.ts";
 import { exposureOf, NODE_HOME, synchroniseClock, untilVoting } from "./support/systemd.ts";
 import { ORDER_CENTS, PAYMENT_CENTS, Trade } from "./support/trade.ts";
 
 const UPGRADE_GUIDE = "docs/guide/upgrading.md";
+/** The digest that the release's notes give. */
+const RELEASE_DIGEST = programDigest(ROOT);
 const GENESIS_FLAGS = "--domains channels --fast-periods --parameter versionDelay=10s";
 const SECOND_HOST_OF_CAST = "second.cast.example";
 /** Within the 14 days of the alert. */
@@ -154,11 +166,24 @@ async function expectCleared(alert: string): Promise<void> {
   await expect.poll(() => prometheus.firingAlerts()).not.toContain(alert);
 }
 
-/** The vote of three validators, of which the first makes the proposal. */
-async function voteForUpgrade(proposal: string): Promise<void> {
-  await acme.shell.run(`${proposal} --yes`);
-  const vote = guideCommand(UPGRADE_GUIDE, "proposal vote 2 yes").replace(" --as globex", "");
+/** The vote of three validators, of which the first makes the proposal. Returns the summary of the proposal. */
+async function voteForUpgrade(proposal: string): Promise<string> {
+  const summary = await acme.shell.with({ DIGEST: RELEASE_DIGEST }).run(`${proposal} --yes`);
+  const vote = guideCommand(UPGRADE_GUIDE, `proposal vote ${LEDGER_VERSION} yes`).replace(" --as globex", "");
   for (const { shell } of [bolt, cast]) await shell.run(`${vote} --yes`);
+  return summary;
+}
+
+/** One line of `chain status`, as the member's own node reports it. */
+async function statusLine({ shell }: Member, name: string): Promise<string | undefined> {
+  // A node that has just restarted may not respond yet.
+  const status = await shell.until("touchmark chain status");
+  return new RegExp(`^${name} +(.+)`, "m").exec(status)?.[1];
+}
+
+/** The doctor's exit code is not 0 after any warning, and a busy computer causes some. */
+async function doctorReport({ root }: Host): Promise<string> {
+  return (await root.attempt(`touchmark node doctor --home ${NODE_HOME}`)).stdout;
 }
 
 /** The free and the held cents of an account. */
@@ -215,13 +240,14 @@ describe("the upgrade", () => {
     expect((await cast.shell.with({ VERSION }).attempt(rehearsal)).status).toBe(0);
   });
 
-  step("three validators, the follower and the clients install the release, one at a time", async () => {
+  step("all but dome upgrade one at a time, and cast installs another build by mistake", async () => {
     await installRelease(hosts.cluster);
     await publishImage(hosts.cluster);
     for (const member of [acme, bolt]) await upgradePod(member);
 
+    const otherBuild = await writeOtherBuild(hosts.cast, RELEASE_DIGEST);
     await untilSafeToStop(hosts.cast);
-    await upgradeService(hosts.cast);
+    await upgradeService(hosts.cast, otherBuild);
     await untilVoting(hosts.cast);
 
     await upgradeService(hosts.reader);
@@ -230,8 +256,53 @@ describe("the upgrade", () => {
     expect(await upgradedNodes()).toEqual([]);
   });
 
+  step("the proposal is refused until it names the release's digest", async () => {
+    const builds = [`${RELEASE_DIGEST} (acme, bolt)`, `${OTHER_DIGEST} (cast)`];
+    for (const build of builds)
+      await expect.poll(() => statusLine(acme, "validatorDigests")).toContain(build);
+
+    const refusal = await acme.shell.attempt(`${guideCommand(UPGRADE_GUIDE, "--in 21d --as acme")} --yes`);
+    expect(refusal.status).not.toBe(0);
+    for (const text of [...builds, "give its digest"]) expect(refusal.stderr).toContain(text);
+
+    const summary = await voteForUpgrade(
+      guideCommand(UPGRADE_GUIDE, "--digest $DIGEST").replace("21d", "90s"),
+    );
+    expect(summary).toContain(`will not be ready: ${OTHER_DIGEST} (cast)`);
+  });
+
+  step(
+    "cast's alert, status, log and doctor report its build, and its operator follows their advice",
+    async () => {
+      await expectAlert("TouchmarkUpgradeRequired cast");
+      expect(await statusLine(cast, "scheduledDigest")).toBe(RELEASE_DIGEST);
+      expect(await statusLine(cast, "otherBuilds")).toBe(`${OTHER_DIGEST} (cast)`);
+      await expect.poll(() => statusLine(cast, "upgradeReadiness")).toMatch(/Not ready: cast, dome$/);
+
+      const warning = await hosts.cast.root.until(
+        "journalctl --unit touchmark --all | grep 'upgrade required'",
+      );
+      expect(warning).toContain(
+        `the vote names the digest ${RELEASE_DIGEST}, but this installation has ${OTHER_DIGEST}`,
+      );
+
+      const diagnosis = await doctorReport(hosts.cast);
+      expect(diagnosis).toContain("This node is not ready.");
+      expect(diagnosis).toContain(`The installed build has the digest ${OTHER_DIGEST}.`);
+      expect(diagnosis).toContain(`${UPGRADE_GUIDE}#replace-another-build`);
+
+      await untilSafeToStop(hosts.cast);
+      await replaceBuild(hosts.cast);
+      await untilVoting(hosts.cast);
+
+      await expect.poll(() => statusLine(cast, "upgradeReadiness")).toMatch(/Not ready: dome$/);
+      expect(await statusLine(cast, "otherBuilds")).toBeUndefined();
+      expect(await doctorReport(hosts.cast)).not.toContain("This node is not ready.");
+      await expectCleared("TouchmarkUpgradeRequired cast");
+    },
+  );
+
   step("the version waits for dome, which has not upgraded, and then goes offline", async () => {
-    await voteForUpgrade(guideCommand(UPGRADE_GUIDE, "--in 21d").replace("21d", "90s"));
     await expectAlert("TouchmarkUpgradeRequired dome");
 
     await hosts.dome.root.run("systemctl stop touchmark");
@@ -241,7 +312,9 @@ describe("the upgrade", () => {
   });
 
   step("a second vote activates the version without dome", async () => {
-    await voteForUpgrade(guideCommand(UPGRADE_GUIDE, "activate-version 2 --as acme"));
+    // Before the scheduled time, the same command would postpone the upgrade.
+    await acme.shell.until("touchmark chain status | grep Overdue");
+    await voteForUpgrade(guideCommand(UPGRADE_GUIDE, `activate-version ${LEDGER_VERSION} --as acme`));
     await expect.poll(upgradedNodes).toEqual(["acme", "bolt", "cast", "reader"]);
   });
 
@@ -335,11 +408,10 @@ describe("at the end", () => {
 
   test("the first day's open order settles, and its encrypted design still opens", async () => {
     const { openOrder } = firstDay;
-    await mia.shell.run(`
-      touchmark production job start ${openOrder} --yes
-      touchmark production job finish ${openOrder} --yes
-      touchmark order ship ${openOrder} --yes`);
-    expect(await cy.shell.run(`touchmark order receive ${openOrder} --yes`)).toContain("SETTLED");
+    for (const action of ["production job start", "production job finish", "order ship"]) {
+      await confirm(mia, `touchmark ${action} ${openOrder}`);
+    }
+    expect(await confirm(cy, `touchmark order receive ${openOrder}`)).toContain("SETTLED");
 
     await mia.shell.run('touchmark file download "Wheel hub" --out again.stl');
     expect(await mia.shell.run("cat again.stl")).toBe(MODEL);

@@ -34,16 +34,16 @@ export interface FirstDay {
   readonly openOrder: string;
 }
 
-/** Runs a command as a script must, and accepts all that it would ask a person. */
-async function confirm({ shell }: Member, command: string): Promise<void> {
+/** Runs a command as a script must, and accepts all that it would ask a person. Returns its output. */
+export async function confirm({ shell }: Member, command: string): Promise<string> {
   const help = await shell.run(`${command} --help`);
   const confirmed = help.includes("--yes") ? `${command} --yes` : command;
-  const { status, stderr } = await shell.attempt(confirmed);
-  if (status === 0) return;
+  const { status, stdout, stderr } = await shell.attempt(confirmed);
+  if (status === 0) return stdout;
 
   const termsFlag = termsFlagIn(stderr);
   if (termsFlag === undefined) throw new Error(`${confirmed}\n${stderr}`);
-  await shell.run(`${confirmed} ${termsFlag}`);
+  return await shell.run(`${confirmed} ${termsFlag}`);
 }
 
 /** Runs the guide's block that contains the text. */
@@ -97,11 +97,12 @@ async function saveEvidence({ mia, cy }: Participants): Promise<void> {
 async function openChannel({ mia, cy }: Participants): Promise<void> {
   await cy.shell.run("touchmark channel join supply");
   await cy.shell.send("supply-request-cy.json", mia.shell, "supply-request-cy.json");
-  await mia.shell.run(
-    "touchmark channel create supply --arbiter bolt --currency EUR --member supply-request-cy.json --yes",
+  await confirm(
+    mia,
+    "touchmark channel create supply --arbiter bolt --currency EUR --member supply-request-cy.json",
   );
   await mia.shell.send("supply-invitation.json", cy.shell, "supply-invitation.json");
-  await cy.shell.run("touchmark channel join supply --invitation supply-invitation.json --yes");
+  await confirm(cy, "touchmark channel join supply --invitation supply-invitation.json");
 }
 
 async function accountOf({ name, shell }: Member): Promise<string> {
@@ -119,7 +120,7 @@ export async function liveFirstDay(participants: Participants): Promise<FirstDay
   await openChannel(participants);
 
   const creation = guideCommand(GUIDE, "order create").replace(" --terms sealed", "");
-  const { order } = await cy.shell.json<{ order: string }>(`${creation} --yes --json`);
+  const { order }: { order: string } = JSON.parse(await confirm(cy, `${creation} --json`));
   await confirm(mia, `touchmark order accept ${order}`);
 
   const { version } = await cy.shell.json<{ version: string }>(

@@ -68,9 +68,16 @@ export async function installRelease({ root }: Host): Promise<void> {
   await shell.run(guideBlock("docs/guide/install.md", "touchmark --version"));
 }
 
-export async function upgradeService({ root }: Host): Promise<void> {
-  const shell = root.in(ARCHIVE_DIRECTORY).with({ VERSION: inject("release").version });
+/** Installs the archive in `directory`, which has the version of the release under test. */
+export async function upgradeService({ root }: Host, directory = ARCHIVE_DIRECTORY): Promise<void> {
+  const shell = root.in(directory).with({ VERSION: inject("release").version });
   await shell.run(guideBlock("docs/guide/install.md", "systemctl stop touchmark"));
+}
+
+/** "Replace another build", with the release under test. */
+export async function replaceBuild({ root }: Host): Promise<void> {
+  const shell = root.in(ARCHIVE_DIRECTORY).with({ VERSION: inject("release").version });
+  await shell.run(guideBlock("docs/guide/upgrading.md", "rm -r /opt/touchmark-$VERSION"));
 }
 
 export async function untilSafeToStop({ root }: Host): Promise<void> {

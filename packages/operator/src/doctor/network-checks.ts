@@ -1,7 +1,7 @@
 /** The checks of the node's place in the network. They need a running node. */
 import { type Overview, scheduleToText } from "@touchmark/api";
-import { bytesToHex, equalBytes, MILLISECOND } from "@touchmark/core";
-import { isNewerRelease, RELEASE } from "@touchmark/node/runtime/release";
+import { bytesToHex, type Digest, equalBytes, MILLISECOND } from "@touchmark/core";
+import { isNewerRelease, RELEASE, RULES_DIGEST } from "@touchmark/node/runtime/release";
 import type { NodeReport } from "../admin/node-report.ts";
 import {
   countOf,
@@ -223,6 +223,17 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
   return [ok(`The node is at height ${status.finalHeight}, ${lag} behind the network.`)];
 });
 
+/** L-1005: the overview lacks the vote's digest, so the operator compares the two. */
+export function otherBuildAdvice(installed: Digest | undefined): string {
+  const digest = installed === undefined ? "no digest" : `the digest ${bytesToHex(installed)}`;
+  return [
+    `The installed build has ${digest}.`,
+    "If `touchmark chain status` shows another `scheduledDigest`, install the release whose notes have that digest.",
+    "See docs/guide/upgrading.md#replace-another-build.",
+    "The next release checks a channel's custom modules only as the node starts.",
+  ].join(" ");
+}
+
 /** The validators, including this one, that are not ready for a scheduled upgrade. */
 function upgradeFindings(overview: Overview, { shell }: Subject): readonly Finding[] {
   const { status, ledger } = overview;
@@ -242,9 +253,7 @@ function upgradeFindings(overview: Overview, { shell }: Subject): readonly Findi
     const advice =
       upgrade.kind === "module"
         ? fix("Install its package. If it is installed, the node's log says why it cannot run.")
-        : shell.andRestart(
-            "Install the build whose digest `touchmark chain status` shows as scheduled. The next release checks a channel's custom modules only as the node starts.",
-          );
+        : shell.andRestart(otherBuildAdvice(RULES_DIGEST));
     findings.push(critical("UPGRADE_REQUIRED", `${activation}. This node is not ready.`, advice));
   }
 

@@ -35,6 +35,7 @@ import { recordBackup } from "../../src/admin/last-backup.ts";
 import { formatResults, statusOf } from "../../src/doctor/command.ts";
 import { type Result, runChecks } from "../../src/doctor/doctor.ts";
 import { fix, ok, unknown, warning } from "../../src/doctor/finding.ts";
+import { otherBuildAdvice } from "../../src/doctor/network-checks.ts";
 import { checkProgress } from "../../src/doctor/progress-check.ts";
 import { Shell } from "../../src/doctor/shell.ts";
 import { examine, type RunningNode, type Subject } from "../../src/doctor/subject.ts";
@@ -312,6 +313,13 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   const codes = await codesOf(check, node);
   // The host's own chrony may be unsynchronised.
   expect(codes.filter((it) => it !== "CLOCK_UNSYNCHRONISED")).toEqual(expected);
+});
+
+test("L-1005 the advice for a validator that is not ready names its digest, and how to replace its build", () => {
+  expect(otherBuildAdvice(ZERO_DIGEST)).toMatch(
+    /the digest 0{64}\..*scheduledDigest.*#replace-another-build/,
+  );
+  expect(otherBuildAdvice(undefined)).toContain("has no digest");
 });
 
 test("the peers check does not ask a restored node to connect to the key that it replaces", async () => {
