@@ -95,17 +95,18 @@ class CurrentNodeApi extends Api {
 
   /**
    * Implements the optional method of `LightSource`. The sender of a proof must also supply the set changes that the
-   * proof needs. If another node supplied them, the client could not tell which of the two is at fault.
+   * proof needs. If another node supplied them, the client could not tell which of the two is at fault. A sender that
+   * fails or is slow loses its rank, and only then does another node supply them.
    */
   async setChangesFor(proof: ProofResponse, from: Epoch): Promise<SetChangesResponse> {
     const sender = this.senders.get(proof);
     if (sender === undefined) return await this.setChanges(from);
 
     try {
-      return await sender.setChanges(from);
-    } catch (error) {
+      return await sender.setChanges(from, { signal: AbortSignal.timeout(SLOW_READ_MS) });
+    } catch {
       this.selector.demote(sender);
-      throw error;
+      return await this.read((api, signal) => api.setChanges(from, { signal }), undefined);
     }
   }
 

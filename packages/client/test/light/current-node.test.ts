@@ -156,36 +156,47 @@ test("N-164 attack: a node that forges entries is named in the error, and the ne
 });
 
 test.each([
-  ["forges", () => Promise.resolve({ items: [{ ...HANDOVER, validators: keysOf(RETIRED) }] })],
-  ["withholds", () => Promise.resolve({ items: [] })],
-  ["refuses", () => Promise.reject(new ApiError({ code: "HTTP_404", status: 404, title: "", detail: "" }))],
-])("N-164 attack: a node that %s set changes is demoted, and cannot frame another", async (_, lie) => {
-  const { apis, options } = connect({ height: 20 }, { height: 20 });
-  const honest = must(apis[0], "a node");
-  const liar = must(apis[1], "a node");
-  for (const api of apis) vi.spyOn(api, "proof").mockImplementation(user.node(HONEST).proof);
-  vi.spyOn(honest, "setChanges").mockResolvedValue({ items: [HANDOVER] });
-  vi.spyOn(liar, "setChanges").mockImplementation(lie);
+  ["forges", "UNPROVEN", () => Promise.resolve({ items: [{ ...HANDOVER, validators: keysOf(RETIRED) }] })],
+  ["withholds", "UNPROVEN", () => Promise.resolve({ items: [] })],
+  [
+    "refuses",
+    "verified",
+    () => Promise.reject(new ApiError({ code: "HTTP_404", status: 404, title: "", detail: "" })),
+  ],
+])(
+  "N-164 attack: a node that %s set changes is demoted, and cannot frame another",
+  async (_, expected, lie) => {
+    const { apis, options } = connect({ height: 20 }, { height: 20 });
+    const honest = must(apis[0], "a node");
+    const liar = must(apis[1], "a node");
+    for (const api of apis) vi.spyOn(api, "proof").mockImplementation(user.node(HONEST).proof);
+    vi.spyOn(honest, "setChanges").mockResolvedValue({ items: [HANDOVER] });
+    vi.spyOn(liar, "setChanges").mockImplementation(lie);
 
-  const selector = NodeSelector.of(options);
-  const demote = vi.spyOn(selector, "demote");
-  const select = vi.spyOn(selector, "select");
-  const source = currentNodeApi(options);
+    const selector = NodeSelector.of(options);
+    const demote = vi.spyOn(selector, "demote");
+    const select = vi.spyOn(selector, "select");
+    const source = currentNodeApi(options);
 
-  /** Another node is selected by the time that the client verifies the proof. */
-  async function verifyProofOf(sender: Api, other: Api): Promise<void> {
-    select.mockResolvedValue(sender);
-    const proof = await source.proof(KEY);
-    select.mockResolvedValue(other);
-    await new LightClient(source, new User().trusted, user.crypto).verify(KEY, proof);
-  }
+    /** Another node is selected by the time that the client verifies the proof. */
+    async function verifyProofOf(sender: Api, other: Api): Promise<void> {
+      select.mockResolvedValue(sender);
+      const proof = await source.proof(KEY);
+      select.mockResolvedValue(other);
+      await new LightClient(source, new User().trusted, user.crypto).verify(KEY, proof);
+    }
 
-  await verifyProofOf(honest, liar);
-  expect(demote).not.toHaveBeenCalled();
+    await verifyProofOf(honest, liar);
+    expect(demote).not.toHaveBeenCalled();
 
-  await expect(verifyProofOf(liar, honest)).rejects.toThrow();
-  expect(demote.mock.calls.map(([api]) => api.url)).toEqual([liar.url]);
-});
+    const outcome = await verifyProofOf(liar, honest).then(
+      () => "verified",
+      (error: ClientError) => error.code,
+    );
+    expect(outcome).toBe(expected);
+    expect(demote.mock.calls.map(([api]) => api.url)).toEqual([liar.url]);
+  },
+);
 
 test("N-164 after a rollback, a client reads again once it has accepted a checkpoint", async () => {
   const chain = { height: 20 };

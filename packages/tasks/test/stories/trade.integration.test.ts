@@ -292,11 +292,14 @@ taskStories("trade", {
     expect(await story.failure('order ship "Wheel module" --as mia')).toContain("touchmark order assemble");
     expect(await story.run('order show "Wheel module" --as cy')).toMatch(/mia: touchmark order assemble/);
     await story.example(trade.assembleOrder);
+    const beforeShipping = await story.attempt('order propose "Wheel module" --settle --as mia --json');
+    expect(beforeShipping.err).toContain("but does not get custody");
     await story.run('order ship "Wheel module" --as mia');
     const { err } = await story.attempt('order propose "Wheel module" --refund 10% --as cy --json');
     expect(await story.json('order approve "Wheel module" --as mia')).toMatchObject({ status: "SETTLED" });
     expect(err).toContain("Changes to the units' parts so far: 2.");
     expect(err).toContain("The buyer pays for units that it has not accepted, or has returned");
+    expect(err).not.toContain("does not get custody");
     expect(err).toContain('"terms":"');
   },
 

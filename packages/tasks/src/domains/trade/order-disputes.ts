@@ -45,6 +45,7 @@ import { isSuspended } from "../../shared/files/documents.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../../shared/files/order-documents.ts";
 import { storeFile } from "../../shared/files/store-file.ts";
 import {
+  custodyWarnings,
   describeProposal,
   describeReceivedUnits,
   describeSettlement,
@@ -354,6 +355,7 @@ export const ruleOnOrder = task({
           ...notes,
           `A ruling cannot be changed. It takes effect in ${delay} without further steps. Either side can apply it sooner.`,
         ],
+        warnings: await custodyWarnings(client, order, ruling),
       });
 
       return op("order.rule", { order: id, ruling, digest, ...seenUnits(order) });
@@ -552,12 +554,20 @@ async function proposalSummary(client: TaskClient, verb: string, order: Order, p
   }
   const title = `${verb} to ${proposal.kind} the order for ${await describeGoods(client, terms)}`;
   const { lines, notes = [] } = await describeProposal(client, order, proposal);
-  if (proposal.kind !== "settle") return { title, lines, notes: [...held, ...notes] };
+  if (proposal.kind === "amend") return { title, lines, notes: [...held, ...notes] };
+  if (proposal.kind === "cancel") return { title, lines, notes, warnings: heldByBuyerWarnings(order) };
 
   const received = await describeReceivedUnits(client, order, proposal.ruling);
   const { payable } = settlementOf(order, proposal.ruling, client.now());
-  const warnings = await sealCheckWarnings(client, terms, payable);
-  return { title, lines, notes: [...received, ...notes], warnings };
+  const custody = await custodyWarnings(client, order, proposal.ruling);
+  const seals = await sealCheckWarnings(client, terms, payable);
+  return { title, lines, notes: [...received, ...notes], warnings: [...custody, ...seals] };
+}
+
+/** The buyer can accept a unit before the order ships, and a cancellation does not charge for it. */
+function heldByBuyerWarnings({ received, units }: Order): readonly string[] {
+  if (received.length === 0) return [];
+  return [`The buyer has received ${received.length} of ${units.length} units, and does not pay for them.`];
 }
 
 export const approveOrderChange = task({

@@ -3,12 +3,14 @@
 import { equalBytes, idToText, ZERO_DIGEST } from "@touchmark/core";
 import {
   bpsOf,
+  includesId,
   type Order,
   type OrderProposal,
   orderTotal,
   publicUnits,
   type Ruling,
   scrappedUnits,
+  seenUnits,
   settlementOf,
 } from "@touchmark/state";
 import { warningLines } from "../../records/warnings.ts";
@@ -35,13 +37,31 @@ export async function describeReceivedUnits(
   ];
 
   const { payable } = settlementOf(order, ruling, client.now());
-  const absent = payable.filter((it) => !received.some((other) => equalBytes(it, other)));
+  const absent = payable.filter((it) => !includesId(received, it));
   if (absent.length > 0) {
     notes.push(
       `The buyer pays for units that it has not accepted, or has returned: ${await serialsOf(client, absent)}.`,
     );
   }
   return notes;
+}
+
+/** A-9: a settlement gives the buyer custody only of the units that it has received, or that are tendered to it. */
+export async function custodyWarnings(
+  client: TaskClient,
+  order: Order,
+  ruling: Ruling,
+): Promise<readonly string[]> {
+  const { received, tendered } = seenUnits(order);
+  const delivered = [...received, ...tendered];
+  const { payable } = settlementOf(order, ruling, client.now());
+  const undelivered = payable.filter((it) => !includesId(delivered, it));
+  if (undelivered.length === 0) return [];
+
+  const serials = await serialsOf(client, undelivered);
+  return [
+    `The buyer pays for ${serials}, but does not get custody. These units were never offered to it, were refused, or went back to the maker.`,
+  ];
 }
 
 /** Who receives what if the order settles now with this outcome. */
