@@ -1,11 +1,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { claimPorts } from "../../support/ports.ts";
-import { buildRelease, installPackages, run } from "./support/installation.ts";
+import { installPackages, run, withOwnBuild } from "./support/installation.ts";
 
 test("the installed packages run a network of two validators", async () => {
-  await buildRelease();
-  const { directory, touchmark } = await installPackages();
+  const { directory, touchmark } = await withOwnBuild(installPackages);
 
   const home = ["--home", join(directory, "network"), "--port-base", `${await claimPorts()}`];
   const demo = ["--validators", "2", "--demo", "payments", "--exit"];

@@ -1,12 +1,16 @@
 import { execFile } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { inject } from "vitest";
 import { scratchDirectory } from "../../../support/devnet.ts";
 
 export const ROOT = join(import.meta.dirname, "../../../..");
 export const RELEASE = join(ROOT, "out/release");
 export const run = promisify(execFile);
+
+const LOCK_POLL_MS = 1_000;
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 /** The archive's path without `.tar.gz`. */
@@ -28,6 +32,20 @@ export async function buildRelease(): Promise<void> {
     ]);
   } finally {
     rmSync(join(ROOT, UNTRACKED_FILE));
+  }
+}
+
+/** Builds the release and calls `install`. A build deletes the previous one, so the files of a run take turns. */
+export async function withOwnBuild<T>(install: () => Promise<T>): Promise<T> {
+  const lock = join(inject("runDirectory"), "building-release");
+  // A recursive mkdir returns undefined if the directory already exists.
+  while (mkdirSync(lock, { recursive: true }) === undefined) await sleep(LOCK_POLL_MS);
+
+  try {
+    await buildRelease();
+    return await install();
+  } finally {
+    rmSync(lock, { recursive: true });
   }
 }
 

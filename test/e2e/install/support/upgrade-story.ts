@@ -9,6 +9,15 @@ import { scratchFile, type TestDevnet } from "../../../support/devnet.ts";
 import { idOf } from "../../../support/ids.ts";
 import { programsIn, WAIT } from "../../faults/support/upgrade-devnet.ts";
 import {
+  acceptingTerms,
+  type CommandLine,
+  freeMoney,
+  JOB_STEPS,
+  json,
+  ORDER_STEPS,
+  placeOrder,
+} from "./commands.ts";
+import {
   activationHeight,
   failLotAndActivate,
   heightsOfWarnings,
@@ -20,36 +29,6 @@ import {
 
 const EXIT_UPGRADE_REQUIRED = 6;
 const IN_CHANNEL = `--channel ${CHANNEL_NAME}`;
-const JOB_STEPS = ["production job start", "production job finish"];
-const ORDER_STEPS = [...JOB_STEPS, "order ship"];
-
-type CommandLine = (line: string) => Promise<string>;
-
-/** Repeats a command that shows another party's terms, and accepts them. */
-function acceptingTerms(touchmark: CommandLine): CommandLine {
-  return (line) =>
-    touchmark(line).catch((error: unknown) => {
-      const flag = /--accept-terms \w+/.exec(`${error}`)?.[0];
-      if (flag === undefined) throw error;
-      return touchmark(`${line} ${flag}`);
-    });
-}
-
-async function json(touchmark: CommandLine, line: string) {
-  const lines = (await touchmark(`${line} --json`)).trim().split("\n");
-  return JSON.parse(lines.at(-1) ?? "");
-}
-
-async function freeMoney(touchmark: CommandLine, flags: string): Promise<number> {
-  const balance = await json(touchmark, `pay balance ${flags}`);
-  return balance.free;
-}
-
-async function placeOrder(touchmark: CommandLine): Promise<string> {
-  const { order } = await json(touchmark, "order create Cog --maker mia --price 10 --as cy");
-  await touchmark(`order accept ${order} --as mia`);
-  return order;
-}
 
 /** Leaves one order that is shipped and disputed, and one that its buyer has proposed to cancel. */
 async function openOrders(touchmark: CommandLine) {
