@@ -27,8 +27,8 @@ type Balances = Readonly<Record<(typeof PARTIES)[number], number>>;
 /** Amounts are in cents. */
 const STARTING_BALANCE = 1_000_000;
 const TRANSFER = 500;
-/** What one settled order changes for its buyer, its maker and its designer. */
-const SETTLEMENT: Balances = { cy: -1_000, mia: 900, ben: 100 };
+/** What one settled order changes for its buyer, its maker and its designer. The community fund gets the rest. */
+const SETTLEMENT: Balances = { cy: -1_000, mia: 885, ben: 100 };
 
 interface FirstDay {
   readonly unit: string;
@@ -56,7 +56,7 @@ async function runFirstDay(touchmark: CommandLine): Promise<FirstDay> {
   await touchmark(`unit seal attach --order ${order} --as mia`);
   await settle(touchmark, order, ["order ship"]);
 
-  const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${unit} --as mia`));
+  const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${unit} --as cy`));
   const directory = scratchDirectory();
   const credential = join(directory, "unit.jwt");
   const didDocument = join(directory, "did.json");
@@ -131,7 +131,7 @@ async function expectNewNodeAgrees(network: ReleaseNetwork, { unit }: FirstDay):
     .poll(() => json(touchmark, `${block} ${onNewNode}`), WAIT_FOR_COMMAND)
     .toMatchObject({ stateRoot });
 
-  const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${unit} --as mia ${onNewNode}`));
+  const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${unit} --as cy ${onNewNode}`));
   expect(await touchmark(`chain proof verify ${proof} ${OFFLINE}`)).toContain("the entry exists");
 }
 
