@@ -121,7 +121,7 @@ export class ReleaseNetwork {
   }
 
   /** The first operator has voted by proposing. Adds the votes of the next operators, up to `votes` in total. */
-  async approve(proposal: number, votes: number): Promise<void> {
+  async approve(proposal: string, votes: number): Promise<void> {
     for (let index = 1; index < votes; index++) {
       await this.touchmark(`governance proposal vote ${proposal} yes --as operator-${index}`);
     }
