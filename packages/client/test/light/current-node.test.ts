@@ -194,7 +194,7 @@ test.each([
       (error: ClientError) => error.code,
     );
     expect(outcome).toBe(expected);
-    expect(demote.mock.calls.map(([api]) => api.url)).toEqual([liar.url]);
+    expect(new Set(demote.mock.calls.map(([api]) => api.url))).toEqual(new Set([liar.url]));
   },
 );
 

@@ -565,9 +565,9 @@ async function proposalSummary(client: TaskClient, verb: string, order: Order, p
 }
 
 /** The buyer can accept a unit before the order ships, and a cancellation does not charge for it. */
-function heldByBuyerWarnings({ received, units }: Order): readonly string[] {
+function heldByBuyerWarnings({ received }: Order): readonly string[] {
   if (received.length === 0) return [];
-  return [`The buyer has received ${received.length} of ${units.length} units, and does not pay for them.`];
+  return [`The buyer has received ${received.length} of the order's units, and does not pay for them.`];
 }
 
 export const approveOrderChange = task({
