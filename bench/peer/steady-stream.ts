@@ -37,8 +37,8 @@ export class SteadyStream {
 
     const deadline = Promise.withResolvers<never>();
     const problem = `The chain has stopped: transfers are not final after ${this.waitMsMax} ms.`;
-    using _timer = setTimeout(() => deadline.reject(new Error(problem)), this.waitMsMax);
-    await Promise.race([Promise.all(this.requests), deadline.promise]);
+    const timer = setTimeout(() => deadline.reject(new Error(problem)), this.waitMsMax);
+    await Promise.race([Promise.all(this.requests), deadline.promise]).finally(() => clearTimeout(timer));
   }
 
   /** The number of transfers that were both sent and final within the interval. */

@@ -159,7 +159,7 @@ async function warnOfRetiredKey(
 
   const { name } = body;
   main.warn(
-    `You are not a member of ${name} now. If you were removed while you had this node key, it cannot be used again: run \`touchmark node recover key --channel ${name}\`, and ask to join again.`,
+    `You are not a member of ${name} now. If you were removed while you had this node key, it cannot be used again. Give the channel's node a new key, and ask to join again.`,
   );
 }
 
