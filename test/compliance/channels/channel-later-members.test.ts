@@ -177,9 +177,9 @@ test("H-22 a removed founder that joins with its old key is warned that it needs
   onTestFinished(() => warn.mockRestore());
 
   await join(channel, "acme");
-  expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("node recover key"));
+  expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("node a new key"));
   await join(channel, "bolt");
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("node recover key"));
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("node a new key"));
 });
 
 test("H-22 a founder replaces its node without terms", async () => {
