@@ -31,6 +31,7 @@ test.each([
   "command touchmark dispute create",
   "command touchmark finance invoice show",
   "command touchmark node start",
+  "command touchmark-node init --genesis",
   "setting api.port",
   "metric touchmark_height",
   "route GET /v1/orders ?status",
@@ -49,6 +50,7 @@ test("no name of a beta package, an optional domain or an internal entry point i
     new RegExp(`^export @touchmark/(?:${BETA_PACKAGES.join("|")})\\b`),
     new RegExp(`\\b(?:${OPTIONAL_DOMAIN_NAMES.join("|")})(?: |$)(?<!^command touchmark finance ?)`),
     /channel|disclosure|reward|advance|rate-?card|core-?(?:deposit|charge)|remanufacture|trade contract|order buy/i,
+    /order address|showAddress|Order\.purchase|Receivable\.(?:offer|pledge|recourse)/,
     /^integration |\/internal/,
   ];
   const names = new Set([...current, ...recordOf(CURRENT_RELEASE)]);

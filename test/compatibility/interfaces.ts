@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
 import { SETTING_NAMES } from "@touchmark/node";
+import { nodeCommands } from "@touchmark/operator";
 import { loadRoutes } from "@touchmark/services";
 import { OPTIONAL_DOMAIN_NAMES } from "@touchmark/state";
 import { isBeta, parser } from "../../packages/cli/test/support/parser.ts";
@@ -12,6 +13,7 @@ import { BETA_PACKAGES, betaExportsOf, hasBetaPrefix, isBetaEntry } from "./stab
 const ROUTES = await loadRoutes();
 const ROOT = join(import.meta.dirname, "../..");
 const SDK_PACKAGES = ["api", "client", "tasks", "importer", "agent"];
+const SILENT_IO = { out: () => undefined, err: () => undefined, onSignal: () => undefined, env: {} };
 
 type Command = Awaited<ReturnType<typeof parser>>;
 
@@ -83,6 +85,8 @@ function metricNames(): readonly string[] {
 export async function interfaceNames(): Promise<ReadonlySet<string>> {
   return new Set([
     ...commandNames(await parser(), "command"),
+    // `touchmark node` forwards its arguments to this program, so the CLI does not know their flags.
+    ...commandNames(nodeCommands(SILENT_IO), "command"),
     ...SETTING_NAMES.filter((it) => !hasBetaPrefix(it)).map((it) => `setting ${it}`),
     ...metricNames(),
     ...apiNames(),

@@ -1,2 +1,2 @@
 export { callRunningNode } from "./admin/admin-server.ts";
-export { runNode, runNodeMain } from "./program/program.ts";
+export { nodeCommands, runNode, runNodeMain } from "./program/program.ts";

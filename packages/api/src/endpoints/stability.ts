@@ -4,13 +4,21 @@ import {
   namesOnlyIn,
   OPTIONAL_DOMAIN_NAMES,
   OPTIONAL_DOMAINS,
+  type Order,
   optionalDomainOf,
+  type Receivable,
 } from "@touchmark/state";
 import type { JsonSchema } from "../declaration/json-schema.ts";
 import { namesByKind } from "./disabled-domains.ts";
 
 export const BETA_NOTE =
   "A minor release can change what is marked as beta. The changelog lists each change.";
+
+/** The fields of stable records that only an optional domain sets, and whose names do not show that. */
+const BETA_FIELDS_BY_SCHEMA = new Map<string, readonly string[]>([
+  ["Order", ["purchase"] satisfies (keyof Order)[]],
+  ["Receivable", ["offer", "pledge", "recourse"] satisfies (keyof Receivable)[]],
+]);
 
 /** Marks an operation, a schema or a document's `info`, both for programs and for readers. */
 export function asBeta(part: JsonSchema): JsonSchema {
@@ -31,6 +39,16 @@ function isObject(value: unknown): value is JsonSchema {
 
 function mapValues(object: JsonSchema, change: (value: unknown, key: string) => unknown): JsonSchema {
   return Object.fromEntries(Object.entries(object).map(([key, it]) => [key, change(it, key)]));
+}
+
+function withListedFields(schema: JsonSchema, schemaName: string): JsonSchema {
+  const listed = BETA_FIELDS_BY_SCHEMA.get(schemaName);
+  const { properties } = schema;
+  if (listed === undefined || !isObject(properties)) return schema;
+
+  const mark = (field: unknown, name: string) =>
+    isObject(field) && listed.includes(name) ? asBeta(field) : field;
+  return { ...schema, properties: mapValues(properties, mark) };
 }
 
 function kindOf(variant: JsonSchema): unknown {
@@ -75,7 +93,7 @@ class BetaMarker {
       return value.map((it) => this.markMember(it, ""));
     }
     if (!isObject(value)) return value;
-    if (key !== "properties") return this.mark(value);
+    if (key !== "properties") return this.mark(withListedFields(value, key));
     return mapValues(value, (field, name) =>
       isObject(field) && this.isBetaField(name) ? asBeta(field) : this.markMember(field, ""),
     );

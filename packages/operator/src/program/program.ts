@@ -605,13 +605,7 @@ function addDebugCommands(run: Invocation): void {
     });
 }
 
-/** Runs a command line in this process and returns its exit code. */
-export async function runNode(
-  args: readonly string[],
-  io: ProgramIo,
-  options: NodeOptions = {},
-): Promise<number> {
-  const run = new Invocation(io, args);
+function addCommands(run: Invocation, options: NodeOptions): void {
   addNodeCommands(run, options);
   addSignerCommands(run);
   addRecoverCommands(run, options);
@@ -622,6 +616,23 @@ export async function runNode(
   addSnapshotCommands(run);
   addDebugCommands(run);
   addDoctorCommands(run);
+}
+
+/** The commands and flags of `touchmark-node`, for tools that list them. */
+export function nodeCommands(io: ProgramIo): Command {
+  const run = new Invocation(io, []);
+  addCommands(run, {});
+  return run.program;
+}
+
+/** Runs a command line in this process and returns its exit code. */
+export async function runNode(
+  args: readonly string[],
+  io: ProgramIo,
+  options: NodeOptions = {},
+): Promise<number> {
+  const run = new Invocation(io, args);
+  addCommands(run, options);
 
   try {
     await run.program.parseAsync(args, { from: "user" });

@@ -143,6 +143,7 @@ const STATUS_NAMES = {
   mismatch: "MISMATCH",
 } as const;
 
+/** Only an order from the shop has an address. @beta */
 export const showAddress = read({
   name: "order.address",
   summary: "Show the delivery address of an order from the shop",
