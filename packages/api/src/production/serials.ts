@@ -57,6 +57,9 @@ export type SerialItem = ValueOf<typeof serialItem>;
 
 const READERS = "In members mode, only the company, its staff and its auditors can ask.";
 
+export const UNACCOUNTED_QUERY_UNITS_MAX = 50;
+const UNIT_ID = "unit1[a-z0-9]{38}";
+
 export const listSerialStock = get("/v1/serials", {
   visibility: visibilityOf(lots),
   description: `Lists the serialised items that a company owns. ${READERS}`,
@@ -67,6 +70,10 @@ export const listSerialStock = get("/v1/serials", {
       "Only this part in any revision, and the suppliers' parts that the owner buys as it.",
     ),
     status: textParameter("Only items with this status, in upper case.", /^[A-Z_]{1,16}$/),
+    unaccountedAmong: textParameter(
+      `Up to ${UNACCOUNTED_QUERY_UNITS_MAX} ids of units, separated by commas. The answer is one page with those that a receipt reported missing. The other filters do not apply.`,
+      new RegExp(`^${UNIT_ID}(?:,${UNIT_ID}){0,${UNACCOUNTED_QUERY_UNITS_MAX - 1}}$`),
+    ),
     ...PERIOD_QUERY,
     after: afterText(/^(?:[0-9a-f]{2}){1,400}\.\d{1,5}$/),
     limit: searchLimit,

@@ -2,20 +2,10 @@
  * The goods that a receipt reported missing. The ledger leaves them in the sender's shipped lot, in quarantine,
  * together with any damaged or rejected goods. Every report takes the missing quantity from here.
  */
-import { equalBytes, type Id, idToText, type Nanos, Quantity } from "@touchmark/core";
-import {
-  decodeStored,
-  isEvent,
-  type Lot,
-  lots,
-  type Shipment,
-  type StateView,
-  shipments,
-  threadEventSchema,
-  unitEvents,
-  units,
-} from "@touchmark/state";
-import { numberIn, queryEach, textIn } from "./database.ts";
+import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import { type Lot, lotAcquisitions, lots, type StateView, shipments, units } from "@touchmark/state";
+import { numberOf } from "./compact-rows.ts";
+import { numberIn, queryEach, type Row, type Sql, textIn } from "./database.ts";
 import { storedId } from "./ids.ts";
 import type { Reader } from "./trading-partners.ts";
 
@@ -39,13 +29,35 @@ const LATER_OUTFLOWS = `SELECT f.quantity FROM flows f
 const EVER_DESPATCHED =
   "SELECT DISTINCT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'";
 
-/** Newest first. The goods of a lot with a quarantine event were released before it, and so were at hand. */
-const OUTFLOWS = `SELECT f.kind, f.target, f.quantity,
-    (SELECT COUNT(*) FROM quarantines q WHERE q.lot = f.source
-      AND (q.height < f.height OR (q.height = f.height AND q.position < f.position))) AS quarantines,
+/** Newest first. */
+const OUTFLOWS = `SELECT f.kind, f.target, f.quantity, f.height, f.position,
     (SELECT COUNT(*) FROM flows d WHERE d.source = f.target AND d.kind IN ('inTransit', 'shipped')) AS despatches
   FROM flows f WHERE f.source = ? AND f.kind IN ('split', 'merged', 'lost', 'consumed', 'converted', 'reversed', 'recovered')
   ORDER BY f.height DESC, f.position DESC`;
+
+type Position = readonly [height: number, position: number];
+
+const START_OF_CHAIN: Position = [0, 0];
+
+function positionOf(row: Row): Position {
+  return [numberIn(row, "height"), numberIn(row, "position")];
+}
+
+function isAfter([height, position]: Position, [otherHeight, otherPosition]: Position): boolean {
+  return height > otherHeight || (height === otherHeight && position > otherPosition);
+}
+
+/** The next private event of one of these kinds in a record's history. */
+async function nextEvent(sql: Sql, record: string, kinds: readonly string[], after: Position) {
+  const [event] = await sql.query(
+    `SELECT h.height, h.position FROM history_rows h CROSS JOIN event_rows e
+      WHERE h.record = ${numberOf("?")} AND h.is_shared = 0 AND (h.height, h.position) > (?, ?)
+      AND e.height = h.height AND e.position = h.position AND e.kind IN (${kinds.map(() => numberOf("?")).join()})
+      ORDER BY h.height, h.position LIMIT 1`,
+    [record, ...after, ...kinds],
+  );
+  return event && positionOf(event);
+}
 
 /** Goods that have come back from more proposals than this all count as missing. */
 const PROPOSALS_MAX = 8;
@@ -114,6 +126,11 @@ const HISTORY_TESTS = [
   "SELECT DISTINCT lot FROM quarantines WHERE lot IN (?)",
 ];
 
+/** A despatch splits its goods off, and a lot with missing goods never changes owner. */
+function canBeShippedLot(state: StateView, id: Id<"lot">): boolean {
+  return state.get(lots, id)?.parents.length === 1 && state.get(lotAcquisitions, id) === undefined;
+}
+
 /** The lots in quarantine whose goods may be missing, because the node lacks the blocks that would show it. */
 export async function findUnchecked(
   { sql, state }: Source,
@@ -122,55 +139,52 @@ export async function findUnchecked(
 ): Promise<ReadonlySet<string>> {
   if (first <= 1) return new Set();
 
-  const unchecked = new Set(quarantinedAmong(state, ids));
+  const candidates = ids.filter((id) => canBeShippedLot(state, id));
+  const unchecked = new Set(quarantinedAmong(state, candidates));
   for (const select of HISTORY_TESTS) {
     for (const row of await queryEach(sql, select, [...unchecked])) unchecked.delete(textIn(row, "lot"));
   }
   return unchecked;
 }
 
-const UNIT_DESPATCHES = `SELECT source, target FROM flows WHERE source IN (?) AND kind = 'inTransit'
-  ORDER BY height, position`;
+const UNIT_DESPATCHES = `SELECT source, target, height, position FROM flows
+  WHERE source IN (?) AND kind = 'inTransit' ORDER BY height, position`;
 
-/** A unit stays missing if it has had more events than this since it was found. */
-const UNIT_EVENTS_MAX = 64;
+/** These show that the unit is at hand. */
+const UNIT_USES = ["unit.accepted", "unit.installed"];
 
-/** Whether the unit has been reported as found, handed over or installed since a time. */
-function isFoundSince(state: StateView, unit: Id<"unit">, eventCount: number, since: Nanos): boolean {
-  for (let seq = eventCount - 1; seq >= Math.max(eventCount - UNIT_EVENTS_MAX, 0); seq--) {
-    const stored = state.get(unitEvents, { unit, seq });
-    if (stored === undefined || stored.time < since) return false;
-
-    const event = decodeStored(threadEventSchema, stored.event, unitEvents.name);
-    if (isEvent(event, "unit.accepted", "unit.installed")) return true;
-    if (isEvent(event, "unit.flagged") && event.flag === "none") return true;
-  }
-  return false;
-}
-
-function isUnitMissing(state: StateView, id: Id<"unit">, { sender, items, endedAt }: Shipment): boolean {
+async function isUnitMissing({ sql, state }: Source, despatch: Row): Promise<boolean> {
+  const record = textIn(despatch, "source");
+  const id = storedId("unit", record);
   const unit = state.get(units, id);
-  const item = items.find(({ goods }) => goods.kind === "unit" && equalBytes(goods.id, id));
-  if (!item?.receipt?.missing || endedAt === undefined || unit?.owner === undefined) return false;
+  const shipment = state.get(shipments, storedId("ship", textIn(despatch, "target")));
+  const item = shipment?.items.find(({ goods }) => goods.kind === "unit" && equalBytes(goods.id, id));
+  if (shipment === undefined || !item?.receipt?.missing || unit?.owner === undefined) return false;
 
   const isInStock = (unit.status === "MADE" || unit.status === "LIVE") && !unit.isInTransit;
-  return isInStock && equalBytes(unit.owner, sender) && !isFoundSince(state, id, unit.seq, endedAt);
+  if (!isInStock || !equalBytes(unit.owner, shipment.sender)) return false;
+
+  // If the unit has no flag now, the last change of its flag reported it as found.
+  const finds = unit.flag === "none" ? [...UNIT_USES, "unit.flagged"] : UNIT_USES;
+  const receipt = await nextEvent(sql, record, ["shipment.itemReceived"], positionOf(despatch));
+  return receipt === undefined || (await nextEvent(sql, record, finds, receipt)) === undefined;
 }
 
 /** The units that the receipt of their last shipment reported missing. The ledger leaves no mark on them. */
-export async function findMissingUnits(
-  { sql, state }: Source,
-  ids: readonly string[],
-): Promise<ReadonlySet<string>> {
-  const lastShipments = new Map<string, Shipment>();
-  for (const row of await queryEach(sql, UNIT_DESPATCHES, ids)) {
-    const shipment = state.get(shipments, storedId("ship", textIn(row, "target")));
-    // A proposal to raise a receipt moves no goods.
-    if (shipment && shipment.adjusts?.purpose !== "raise") lastShipments.set(textIn(row, "source"), shipment);
+export async function findMissingUnits(reader: Source, ids: readonly string[]): Promise<ReadonlySet<string>> {
+  const lastDespatches = new Map<string, Row>();
+  for (const row of await queryEach(reader.sql, UNIT_DESPATCHES, ids)) {
+    const shipment = reader.state.get(shipments, storedId("ship", textIn(row, "target")));
+    // Neither a proposal to raise a receipt nor a despatch that was taken back shows where the unit is.
+    if (shipment?.adjusts?.purpose === "raise" || shipment?.status === "TAKEN_BACK") continue;
+    lastDespatches.set(textIn(row, "source"), row);
   }
 
-  const missing = [...lastShipments].filter(([id, it]) => isUnitMissing(state, storedId("unit", id), it));
-  return new Set(missing.map(([id]) => id));
+  const missing = new Set<string>();
+  for (const [id, despatch] of lastDespatches) {
+    if (await isUnitMissing(reader, despatch)) missing.add(id);
+  }
+  return missing;
 }
 
 /** One lot's missing quantity, and its status, which is UNACCOUNTED if none of its goods are at hand. */
@@ -192,25 +206,31 @@ interface Outcomes {
 async function outcomesOf({ sql, state }: Source, lot: string, missing: number): Promise<Outcomes> {
   let left: number = state.get(lots, storedId("lot", lot))?.left ?? 0;
   let writtenOff = 0;
+  let restored = 0;
   const foundLots = new Set<string>();
+
+  // Once the lot has left the receipt's quarantine, all of its goods are at hand.
+  const release = await nextEvent(sql, lot, ["lot.quarantineEnded", "lot.quarantined"], START_OF_CHAIN);
 
   for (const flow of await sql.query(OUTFLOWS, [lot])) {
     const quantity = numberIn(flow, "quantity");
-    // Restored goods get a lot of their own. They count against the latest write-offs, which are the missing goods.
+    // Restored goods get a lot of their own. They count against the latest write-offs before them.
     if (flow["kind"] === "recovered") {
-      writtenOff -= quantity;
+      restored += quantity;
       continue;
     }
+    const reversed = flow["kind"] === "lost" ? Math.min(restored, quantity) : 0;
+    restored -= reversed;
 
     const taken = Math.min(missing, left + quantity) - Math.min(missing, left);
     left += quantity;
-    if (taken === 0 || numberIn(flow, "quarantines") > 0) continue;
+    if (taken === 0 || (release !== undefined && isAfter(positionOf(flow), release))) continue;
 
-    if (flow["kind"] === "lost") writtenOff += taken;
+    if (flow["kind"] === "lost") writtenOff += Math.max(0, taken - reversed);
     // The correction of a receipt also splits goods off, but sends them to the receiver.
     if (flow["kind"] === "split" && numberIn(flow, "despatches") === 0) foundLots.add(textIn(flow, "target"));
   }
-  return { writtenOff: Math.max(0, writtenOff), foundLots: [...foundLots] };
+  return { writtenOff, foundLots: [...foundLots] };
 }
 
 /** Adds up the outcomes of the lots' missing goods. The caller must check that the viewer may read the lots. */

@@ -4,8 +4,9 @@ import { searchNames } from "@touchmark/api";
 import { idToText, must } from "@touchmark/core";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
 import { bills, orders, purchaseOrders } from "@touchmark/state";
-import { type Entries, resolve, resolveVersion } from "@touchmark/tasks";
+import { type Entries, resolve, resolveUnit, resolveVersion } from "@touchmark/tasks";
 import { DryRunStop } from "@touchmark/tasks/internal";
+import { readUnitState } from "@touchmark/tasks/internal/units";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";
@@ -288,6 +289,18 @@ test("a unit that a receipt reported missing is unaccounted for until it is foun
 
   expect(await devnet.run("unit show GONE-1 --as mia")).toContain("(unaccounted for)");
   expect(await devnet.json("part usage Gear --as mia")).toMatchObject({ stock: [{ unaccounted: "1pcs" }] });
+  expect(await devnet.run(`unit list --of ${job} --as mia`)).toMatch(/GONE-1.*unaccounted for/);
+  const refusal = await devnet.failure("shipment despatch DN-EARLY --to sue --unit GONE-1 --as mia");
+  expect(refusal).toContain("GONE-1 is unaccounted for");
+
+  // The rows of a page share one request.
+  const client = await devnet.actors.as("mia");
+  const { id, record } = await resolveUnit(client, "GONE-1");
+  const call = vi.spyOn(client.api, "call");
+  const rows = Array.from({ length: 3 }, () => readUnitState(client, record, idToText("unit", id)));
+  for (const { badge } of await Promise.all(rows)) expect(badge[0]).toBe("Unaccounted for");
+  expect(call.mock.calls.map(([endpoint]) => endpoint.path)).toEqual(["/v1/serials"]);
+  call.mockRestore();
 
   await devnet.run("unit flag GONE-1 lost --as mia");
   await devnet.run("unit unflag GONE-1 --as mia");
@@ -316,6 +329,9 @@ test("a node without the despatch says that goods in quarantine may be missing",
   expect(await devnet.run("production lot show CL-1 --as mia")).toContain("cannot tell");
   expect(await devnet.run("production lot release CL-1 --dry-run --as mia")).toContain("cannot tell");
   expect(await devnet.run("production lot release CL-2 --dry-run --as mia")).not.toContain("cannot tell");
+
+  await devnet.run("shipment despatch DN-REST --to sue --lot CL-1=5 --as mia");
+  expect(await devnet.run("production lot split CL-1 1 --dry-run --as mia")).toContain("cannot tell");
 });
 
 // The remaining tests are last, because they change the records.

@@ -12,6 +12,7 @@ import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { accountText, storedId, versionText } from "../../indexer/ids.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { nameKey } from "../../indexer/terms.ts";
+import { findMissingUnits } from "../../indexer/unaccounted.ts";
 import { pickFromList } from "../units/piece-routes.ts";
 import { SerialItems } from "./serial-items.ts";
 import { LISTED_SERIES, SERIAL_TABLES, splitSerial } from "./serial-rows.ts";
@@ -194,6 +195,21 @@ function cursorAt(key: string, position: number): string {
   return `${Buffer.from(key).toString("hex")}.${position}`;
 }
 
+async function versionsOf({ sql, state, viewer }: Context, part: Id<"vers"> | undefined) {
+  const revisions = part ? await findRevisions(sql, state, part) : [];
+  return revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
+}
+
+async function unaccountedItems(context: Context, ids: readonly string[]): Promise<readonly SerialItem[]> {
+  const items: SerialItem[] = [];
+  for (const id of await findMissingUnits(context, ids)) {
+    // Only the company's own units get this status, so the answer says nothing about those of others.
+    const item = await context.describe.unit(storedId("unit", id));
+    if (item?.status === "UNACCOUNTED") items.push(item);
+  }
+  return items;
+}
+
 export const SERIAL_ROUTES: readonly Route[] = [
   route(searchSerials, async (service, { query: { owner, serial, after }, viewer }) => {
     const search = new SerialSearch(await requireContext(service, viewer, owner), serial);
@@ -201,37 +217,38 @@ export const SERIAL_ROUTES: readonly Route[] = [
     const next = await search.searchLists(after ? idToText("lot", after) : "");
     return { items: [...search.found.values()], next, isComplete: search.isComplete };
   }),
-  route(
-    listSerialStock,
-    async (service, { query: { owner, part, after = "", limit, status, ...period }, viewer }) => {
-      const context = await requireContext(service, viewer, owner);
-      const { sql, state } = context;
-      const revisions = part ? await findRevisions(sql, state, part) : [];
-      const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
+  route(listSerialStock, async (service, { query, viewer }) => {
+    const { owner, unaccountedAmong, part, after = "", limit, status, ...period } = query;
+    const context = await requireContext(service, viewer, owner);
+    if (unaccountedAmong !== undefined) {
+      return { items: await unaccountedItems(context, unaccountedAmong.split(",")), next: undefined };
+    }
 
-      const [hex = "", from = "0"] = after.split(".");
-      const start = Buffer.from(hex, "hex").toString();
-      const { rows, end } = await findSerialStock(sql, owner, { start, versions, limit: limit + 1 });
-      const records = rows.map((it) => textIn(it, "record"));
-      const inPeriod = await createdIn(sql, await eventRange(sql, service.chain, period), records);
+    const { sql } = context;
+    const versions = await versionsOf(context, part);
 
-      const items: SerialItem[] = [];
-      let decrypted = 0;
-      for (const [at, row] of rows.entries()) {
-        const key = textIn(row, "stock_key");
-        const pageUntil = (position = 0) => ({ items, next: cursorAt(key, position) });
-        if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
-        if (!inPeriod.has(textIn(row, "record"))) continue;
+    const [hex = "", from = "0"] = after.split(".");
+    const start = Buffer.from(hex, "hex").toString();
+    const { rows, end } = await findSerialStock(sql, owner, { start, versions, limit: limit + 1 });
+    const records = rows.map((it) => textIn(it, "record"));
+    const inPeriod = await createdIn(sql, await eventRange(sql, service.chain, period), records);
 
-        for await (const item of stockItems(context, row, key === start ? Number(from) : 0, limit + 1)) {
-          // The pieces of a lot have the same status.
-          if (status !== undefined && item?.status !== status) break;
-          if (items.length === limit) return pageUntil(item?.position);
-          if (item !== undefined) items.push(item);
-        }
-        if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
+    const items: SerialItem[] = [];
+    let decrypted = 0;
+    for (const [at, row] of rows.entries()) {
+      const key = textIn(row, "stock_key");
+      const pageUntil = (position = 0) => ({ items, next: cursorAt(key, position) });
+      if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
+      if (!inPeriod.has(textIn(row, "record"))) continue;
+
+      for await (const item of stockItems(context, row, key === start ? Number(from) : 0, limit + 1)) {
+        // The pieces of a lot have the same status.
+        if (status !== undefined && item?.status !== status) break;
+        if (items.length === limit) return pageUntil(item?.position);
+        if (item !== undefined) items.push(item);
       }
-      return { items, next: end && cursorAt(end, 0) };
-    },
-  ),
+      if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
+    }
+    return { items, next: end && cursorAt(end, 0) };
+  }),
 ];

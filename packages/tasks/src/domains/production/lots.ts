@@ -295,6 +295,12 @@ export const splitLot = task({
         [record],
         quantities.reduce((sum: number, it) => sum + it, 0),
       );
+
+      // The node will have the whole history of the new lots, and so will show them without the warning.
+      if (record.isUnchecked) {
+        const title = `Split ${await describeLot(client, id)} despite a warning`;
+        await client.confirm({ title, lines: [], notes: [UNCHECKED_WARNING] });
+      }
       return op("lot.split", {
         lot: id,
         quantities,

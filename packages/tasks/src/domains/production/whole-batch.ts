@@ -31,7 +31,7 @@ export const singleLotField = field
 export type HeldLot = Lot & Pick<StockBatch["stock"][number], "unaccounted" | "missingFrom" | "isUnchecked">;
 
 export const UNCHECKED_WARNING =
-  "This node cannot tell whether the goods in quarantine are at hand, or went missing in a shipment. Check that they are there before you release them.";
+  "This node cannot tell whether the goods in quarantine are at hand, or went missing in a shipment. Check that they are there before you release or split them.";
 
 type OwnLot = Found<"lot", HeldLot>;
 

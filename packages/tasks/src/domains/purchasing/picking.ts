@@ -62,6 +62,7 @@ import type { TaskClient } from "../../runtime/client.ts";
 import { Field } from "../../runtime/field.ts";
 import { getIfReadable } from "../../runtime/ledger-reads.ts";
 import { suggest } from "../../runtime/task-runner.ts";
+import { findUnaccountedUnits } from "../../shared/purchasing/unaccounted-units.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
 import { quantityAtHand } from "../production/lists.ts";
@@ -224,6 +225,23 @@ export function lotToSendField() {
   return new Field<Id<"lot">>({ ...kind, parse }, options);
 }
 
+async function requireUnitsAtHand(client: TaskClient, ids: readonly Id<"unit">[]): Promise<void> {
+  const records = await client.getMany(units, ids);
+  const named = ids.flatMap((id, at) => {
+    const record = records[at];
+    return record ? [{ id: idToText("unit", id), record }] : [];
+  });
+  const unaccounted = await findUnaccountedUnits(client, named);
+  const missing = named.find((it) => unaccounted.has(it.id));
+  if (missing === undefined) return;
+
+  throw new InputError(
+    `unit ${missing.record.serial} is unaccounted for, because a receipt reported it missing`,
+    "If it has turned up, report it as missing and then as found. If the receiver found it, correct the receipt.",
+    "WRONG_STATUS",
+  );
+}
+
 class Picker {
   readonly items: DespatchItem[] = [];
   readonly goods: Goods[] = [];
@@ -251,7 +269,12 @@ class Picker {
       .sort((a, b) => Number(a.dueAt - b.dueAt));
   }
 
-  async addUnit(id: Id<"unit">): Promise<void> {
+  async addUnits(ids: readonly Id<"unit">[]): Promise<void> {
+    await requireUnitsAtHand(this.client, ids);
+    for (const id of ids) await this.addUnit(id);
+  }
+
+  private async addUnit(id: Id<"unit">): Promise<void> {
     const { version } = await this.client.require(units, id);
     const { line, quantity } = this.fillLine(version, 1, "pcs");
     this.items.push({ kind: "unit", unit: id, line });
@@ -304,7 +327,9 @@ class Picker {
     const all = expandSerials(serials);
     const id = lot?.id ?? idFromText("lot", (await this.requireInStock(all[0] ?? "")).record);
     if (isRejection(id)) {
-      for (const it of all) await this.addUnit((await resolveUnit(client, it)).id);
+      const ids: Id<"unit">[] = [];
+      for (const it of all) ids.push((await resolveUnit(client, it)).id);
+      await this.addUnits(ids);
       return;
     }
     const covered = await this.openLots(lot ?? { id, isByName: true });
@@ -489,7 +514,7 @@ export async function pickGoods(
   }
 
   const picker = new Picker(client, order);
-  for (const id of unitIds) await picker.addUnit(id);
+  await picker.addUnits(unitIds);
   if (serials !== undefined) {
     await picker.addSerials(serials, named[0]);
   } else {

@@ -2,6 +2,7 @@ import { isInPeriod, listDiversions } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { companyPrefixes, isCompanyPrefix, normalizeGtin, units } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import { read } from "../../declarations/read.ts";
@@ -62,7 +63,11 @@ export const unitList = entityList(units, {
     design: out.reference("Part", "vers", (it) => it.record.version),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
-    status: out.state(unitState, (it) => it.record),
+    status: out.state(
+      unitState,
+      (it) => it.record,
+      (it) => idToText("unit", it.id),
+    ),
     quality: out.text("Quality", (it) => describeQuality(it.record)).wide(),
   }),
 });

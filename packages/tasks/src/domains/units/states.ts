@@ -1,22 +1,13 @@
-import { searchSerials } from "@touchmark/api";
-import { withinRateLimit } from "@touchmark/client";
 import { seals, type Unit, units } from "@touchmark/state";
-import { unlessUnindexed } from "../../declarations/read-fields.ts";
 import { type ShownState, stateRule, statusRule } from "../../declarations/state-rule.ts";
 import type { TaskClient } from "../../runtime/client.ts";
+import { isUnitUnaccounted } from "../../shared/purchasing/unaccounted-units.ts";
 import { flagBadge } from "./flag-badge.ts";
-
-/** A receipt that reports a unit missing does not change the unit's record, so only its owner's node can say. */
-async function isUnaccounted({ api, signal }: TaskClient, { owner, serial }: Unit, id: string) {
-  if (owner === undefined) return false;
-  const search = () => api.call(searchSerials, { owner, serial, signal });
-  const found = await withinRateLimit(search).catch(unlessUnindexed);
-  return found?.items.some((it) => it.record === id && it.status === "UNACCOUNTED") === true;
-}
 
 export async function readUnitState(client: TaskClient, unit: Unit, id?: string): Promise<ShownState> {
   const state = unitState.of(unit);
-  if (state.isException || id === undefined || !(await isUnaccounted(client, unit, id))) return state;
+  if (state.isException || id === undefined) return state;
+  if (!(await isUnitUnaccounted(client, { id, record: unit }))) return state;
   return { ...state, badge: ["Unaccounted for", "danger"], isException: true };
 }
 
