@@ -3,7 +3,7 @@
 import { searchNames } from "@touchmark/api";
 import { idToText, must } from "@touchmark/core";
 import { DOMAINS, loadTasks } from "@touchmark/importer/internal/catalog";
-import { bills, orders, purchaseOrders } from "@touchmark/state";
+import { bills, orders, purchaseOrders, units } from "@touchmark/state";
 import { type Entries, resolve, resolveUnit, resolveVersion } from "@touchmark/tasks";
 import { DryRunStop } from "@touchmark/tasks/internal";
 import { readUnitState } from "@touchmark/tasks/internal/units";
@@ -295,7 +295,8 @@ test("a unit that a receipt reported missing is unaccounted for until it is foun
 
   // The rows of a page share one request.
   const client = await devnet.actors.as("mia");
-  const { id, record } = await resolveUnit(client, "GONE-1");
+  const { id } = await resolveUnit(client, "GONE-1");
+  const record = await client.require(units, id);
   const call = vi.spyOn(client.api, "call");
   const rows = Array.from({ length: 3 }, () => readUnitState(client, record, idToText("unit", id)));
   for (const { badge } of await Promise.all(rows)) expect(badge[0]).toBe("Unaccounted for");
