@@ -87,6 +87,9 @@ export async function readPages(
   return readings;
 }
 
+/** Home states a batch's missing quantity in the badge. */
+const MISSING_QUANTITY = /^[\d,.]+ \S+ unaccounted for$/;
+
 /** What each dashboard says. A dashboard has only the records that need attention. */
 export async function readHome(screen: Screen, kind: StateCase, { id }: Sample): Promise<Readings> {
   const readings: Readings = {};
@@ -96,7 +99,8 @@ export async function readHome(screen: Screen, kind: StateCase, { id }: Sample):
     if (row === null) continue;
 
     const badges = [...row.querySelectorAll(".badge")].map((it) => it.textContent);
-    readings[`home ${dashboard}`] = badges.find((it) => it !== EXPIRY_NOTICE) ?? kind.normalLabel ?? MISSING;
+    const badge = badges.find((it) => it !== EXPIRY_NOTICE)?.replace(MISSING_QUANTITY, "Unaccounted for");
+    readings[`home ${dashboard}`] = badge ?? kind.normalLabel ?? MISSING;
   }
   return readings;
 }
