@@ -28,10 +28,14 @@ function searchPath(from: string, name: string): readonly string[] {
   return [join(from, "node_modules", name), ...(parent === from ? [] : searchPath(parent, name))];
 }
 
-/** The installed dependencies of a package, by name. An optional one may be missing. */
+/** The installed dependencies and required peers of a package, by name. An optional dependency may be missing. */
 function dependenciesOf(directory: string): readonly (readonly [name: string, source: string])[] {
-  const { dependencies = {}, optionalDependencies = {} } = readManifest(directory);
-  return Object.keys({ ...dependencies, ...optionalDependencies }).flatMap((name) => {
+  const manifest = readManifest(directory);
+  const { dependencies = {}, optionalDependencies = {}, peerDependencies = {} } = manifest;
+  const peers = Object.keys(peerDependencies).filter((it) => !manifest.peerDependenciesMeta?.[it]?.optional);
+  const names = new Set([...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers]);
+
+  return [...names].flatMap((name) => {
     const found = searchPath(directory, name).find((it) => existsSync(it));
     if (found === undefined && !(name in optionalDependencies))
       throw new Error(`${name} is not installed for ${directory}. Run pnpm install.`);

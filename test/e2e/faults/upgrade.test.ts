@@ -23,9 +23,7 @@ test("L-18 L-1005 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under 
     (await network.api(node).call(listPeers)).items.map((it) => it.wireVersion).toSorted();
   const supported = async () => (await upgrade.versions()).validators.map((it) => it.supported).toSorted();
 
-  const errors = (node: number) => (node === 2 ? ["OTHER_RULES"] : []);
-
-  await upgrade.run({ clients: 1, pauseMs: LONG_PAUSE_MS, errors }, async (business) => {
+  await upgrade.run({ clients: 1, pauseMs: LONG_PAUSE_MS }, async (business) => {
     await upgrade.install(archive, [0]);
     expect(network.outputOf(0)).toMatch(/starting the migration.*completed the migration/s);
 
