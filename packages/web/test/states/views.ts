@@ -88,7 +88,7 @@ export async function readPages(
 }
 
 /** Home states a batch's missing quantity in the badge. */
-const MISSING_QUANTITY = /^[\d,.]+ \S+ unaccounted for$/;
+const MISSING_QUANTITY = /^[\d,.]+\s\S+ unaccounted for$/;
 
 /** What each dashboard says. A dashboard has only the records that need attention. */
 export async function readHome(screen: Screen, kind: StateCase, { id }: Sample): Promise<Readings> {
