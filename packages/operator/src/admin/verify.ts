@@ -65,13 +65,16 @@ export async function verifyChain({
   checkSnapshotPath(snapshot);
   await using chain = await openStoppedChain(home);
   const { start, source } = chain;
+
   requireOwnVersion(source);
   checkAllFiles(source.path);
   // The node cannot start with a damaged WAL, so the data is not intact without this check.
   await readWalRecords(chain.paths.wal, start.chain);
+
   // L-23: Opening the state checks that the stored entries match the root of the last block.
   const { head } = openState(nodeLedger, start.chain, source);
   await verifyPages(chain, head);
+
   const canReplay = snapshot !== undefined || !lacksBase(chain, head.height);
   const replay = canReplay ? await startReplay(chain, snapshot, head.height) : undefined;
   const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
