@@ -176,7 +176,7 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
   state<V, Status extends string>(
     rule: StateRule<V, Status>,
     select: Select<T, NoInfer<V>, Absent>,
-    idOf?: (data: T) => string,
+    idOf?: (data: T) => string | undefined,
   ) {
     return this.output<V, Value>("Status", select, {
       ...statusKind(rule.badges),

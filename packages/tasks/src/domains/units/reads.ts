@@ -2,7 +2,7 @@ import { isInPeriod, listDiversions } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { companyPrefixes, isCompanyPrefix, normalizeGtin, units } from "@touchmark/state";
 import { entityList } from "../../declarations/entity-list.ts";
 import { read } from "../../declarations/read.ts";
@@ -55,6 +55,11 @@ export const showCompanyPrefix = read({
   }),
 });
 
+/** `unit list` also shows the pieces of a batch, which have no id. */
+function listedUnitId({ id }: { readonly id?: Id<"unit"> }): string | undefined {
+  return id && idToText("unit", id);
+}
+
 export const unitList = entityList(units, {
   title: "Units",
   roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
@@ -63,11 +68,7 @@ export const unitList = entityList(units, {
     design: out.reference("Part", "vers", (it) => it.record.version),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
-    status: out.state(
-      unitState,
-      (it) => it.record,
-      (it) => idToText("unit", it.id),
-    ),
+    status: out.state(unitState, (it) => it.record, listedUnitId),
     quality: out.text("Quality", (it) => describeQuality(it.record)).wide(),
   }),
 });
