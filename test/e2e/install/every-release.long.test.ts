@@ -104,7 +104,7 @@ async function joinNewNode(network: ReleaseNetwork): Promise<void> {
     ...["--genesis", join(config, "genesis.json"), "--ledger-secret", join(config, "ledger.secret")],
     ...["--peer", `${keys[0]}@/ip4/127.0.0.1/tcp/${portBase + 1}`, "--insecure-plain-keys"],
   );
-  const key = must(/^key\W+(\w+)/m.exec(output)?.[1], `a key in ${output}`);
+  const key = must(/"key":"(\w+)"/.exec(output)?.[1], `a key in ${output}`);
 
   const { proposal } = await json(
     touchmark,
@@ -123,8 +123,9 @@ async function expectNewNodeAgrees(network: ReleaseNetwork, { unit }: FirstDay):
   const onNewNode = `--node ${apiUrl(network.devnet.actors.devnet, NEW_NODE)}`;
 
   // The block of this transfer is newer than the snapshot, so the new node executes it.
-  const { height } = await json(touchmark, "pay transfer ben 1 --as ada");
-  const block = `chain block ${height} --as operator-0`;
+  await touchmark("pay transfer ben 1 --as ada");
+  const { finalHeight } = await json(touchmark, "chain status --as operator-0");
+  const block = `chain block ${finalHeight} --as operator-0`;
   const { stateRoot } = await json(touchmark, block);
   expect(stateRoot).toMatch(/^[0-9a-f]{64}$/);
   await expect
