@@ -5,10 +5,10 @@ import { invariantsViolatedBy } from "./detect.ts";
 /** The faults that break an invariant and are not in `faults.slow.test.ts`, each with the first seed to try. */
 test.each<[name: string, from: number, focus?: Focus]>([
   ["identity-close", 2, "identity"],
-  ["bills-ship", 59],
+  ["bills-ship", 107],
   ["identity-rotate", 1, "identity"],
   ["identity-keys", 1, "identity"],
-  ["certification-audit", 32],
+  ["certification-audit", 96],
   ["materials-withdraw", 2, "materials"],
   ["designs-content", 17],
   ["orders-bond", 1],
@@ -16,8 +16,8 @@ test.each<[name: string, from: number, focus?: Focus]>([
   ["governance-member", 1, "governance"],
   ["governance-veto", 3, "governance"],
   ["rfqs-deposit", 4],
-  ["finance-pledge", 114],
-  ["remanufacture-share", 12],
+  ["finance-pledge", 18],
+  ["remanufacture-share", 28],
   ["rewards-once", 5],
   ["recalls-once", 24],
   ["seals-slot", 6],
