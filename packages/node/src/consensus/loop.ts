@@ -266,12 +266,14 @@ export class ConsensusLoop {
     if (message === undefined) return;
     if (message.kind === "snapshot" && this.options.prefersBlocks?.()) return;
 
+    // N-2: screening can replace the message, and a thread must verify the one that the replica will see.
+    const encoded = () => (message === decoded ? bytes : encode(messageSchema, message));
     if (message.kind === "block") {
-      void this.verifyBlock(from, message, bytes);
+      void this.verifyBlock(from, message, encoded());
       return;
     }
     if (isCostlyToVerify(message)) {
-      void this.verifyOffThread(from, message, bytes);
+      void this.verifyOffThread(from, message, encoded());
       return;
     }
 

@@ -5,6 +5,7 @@ import {
   type Effect,
   type FinalityCertificate,
   type Input,
+  isValidatorIndex,
   isValidatorKey,
   message,
   ownMessage,
@@ -27,6 +28,7 @@ import {
   Nanos,
   SECOND,
   Seq,
+  SIGNATURE_BYTES,
   toDigest,
   toSecretKey,
   utf8ToBytes,
@@ -483,6 +485,24 @@ test.each([
   // The replica may have ignored the block, so a later copy must reach it.
   validator.loop.receive(must(validator.others[0], "a peer").key, bytes);
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected + 1);
+});
+
+test("M-5 N-2 a verifier thread checks the certificate that replaces a message, instead of that message", () => {
+  const [validator, record, vote] = [must(createValidators()[0], "a validator"), checkpointOf(1), voteOf(1)];
+  if (record.kind !== "checkpoint" || vote.kind !== "sent")
+    throw new Error("expected a checkpoint and a vote");
+
+  // With four signers or fewer, the loop would verify the certificate inline.
+  const signature = new Uint8Array(SIGNATURE_BYTES);
+  const signers = [0, 1, 2, 3, 4].filter(isValidatorIndex).map((it) => ({ validator: it, signature }));
+  const finality = { ...record.checkpoint.finality, epoch: Epoch.of(0), signers };
+  validator.missedChange = finality;
+  validator.start();
+
+  validator.loop.receive(must(validator.others[0], "a peer").key, encode(message, vote.message));
+
+  const certificate = encode(message, { kind: "finality", finality });
+  expect(validator.verifyMessage).toHaveBeenCalledExactlyOnceWith(certificate, expect.anything(), undefined);
 });
 
 test("M-5 N-538 a certificate of an ended epoch does not count as proof of a root", async () => {
