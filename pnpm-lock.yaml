@@ -545,6 +545,9 @@ importers:
       libp2p:
         specifier: 3.6.2
         version: 3.6.2
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
       pino:
         specifier: 10.4.0
         version: 10.4.0

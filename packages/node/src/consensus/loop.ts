@@ -60,6 +60,7 @@ import type {
   WitnessesPort,
 } from "./ports.ts";
 import { checkElections } from "./protocol-file.ts";
+import { VerificationQueue } from "./verification-queue.ts";
 
 /**
  * Creates the consensus state machine that the node runs. A fork of this project can supply a different
@@ -150,6 +151,7 @@ export class ConsensusLoop {
   private readonly prepared = new Map<Height, Digest>();
   /** The blocks that a verifier thread is checking, by height. Each promise resolves to whether it was valid. */
   private readonly blockChecks = new Map<Height, Promise<boolean>>();
+  private readonly verifications = new VerificationQueue();
   /** The number of effects that wait for the WAL. */
   private waitingEffects = 0;
   /** The finality certificate that became durable most recently. */
@@ -266,14 +268,10 @@ export class ConsensusLoop {
     if (message === undefined) return;
     if (message.kind === "snapshot" && this.options.prefersBlocks?.()) return;
 
-    // N-2: screening can replace the message, and a thread must verify the one that the replica will see.
-    const encoded = () => (message === decoded ? bytes : encode(messageSchema, message));
-    if (message.kind === "block") {
-      void this.verifyBlock(from, message, encoded());
-      return;
-    }
     if (isCostlyToVerify(message)) {
-      void this.verifyOffThread(from, message, encoded());
+      // N-2: screening can replace the message, and a thread must verify the one that the replica will see.
+      const encoded = message === decoded ? bytes : encode(messageSchema, message);
+      void this.receiveCostly(from, message, encoded);
       return;
     }
 
@@ -287,6 +285,18 @@ export class ConsensusLoop {
       this.peerHeights.record(from, message.height);
     }
     void this.accept(from, verified);
+  }
+
+  /** N-623: a dropped message is like one that the network has lost, so the protocol repeats it if necessary. */
+  private async receiveCostly(from: PeerKey, message: Message, bytes: Uint8Array): Promise<void> {
+    if (!this.verifications.reserve(from, bytes.length)) {
+      this.options.listener.rejected(from, "VERIFIER_BUSY");
+      return;
+    }
+
+    if (message.kind === "block") await this.verifyBlock(from, message, bytes);
+    else await this.verifyOffThread(from, message, bytes);
+    this.verifications.release(from, bytes.length);
   }
 
   /**
@@ -359,7 +369,7 @@ export class ConsensusLoop {
 
   private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<boolean> {
     const currentEpoch = this.committees.current.epoch;
-    const code = await this.verifyInPool(message, bytes);
+    const code = await this.verifications.run(from, () => this.verifyInPool(message, bytes));
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
     if (code === undefined) return this.accept(from, message as Verified);
     this.reject(from, message, code, currentEpoch);

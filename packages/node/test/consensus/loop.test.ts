@@ -39,6 +39,12 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
+import {
+  PENDING_BYTES_MAX,
+  PENDING_MESSAGES_MAX,
+  VERIFYING_MAX,
+  VerificationQueue,
+} from "../../src/consensus/verification-queue.ts";
 import { keyOf, turns, until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -484,10 +490,65 @@ test.each([
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected);
   // The replica may have ignored the block, so a later copy must reach it.
   validator.loop.receive(must(validator.others[0], "a peer").key, bytes);
+  await new Promise(setImmediate);
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected + 1);
 });
 
-test("M-5 N-2 a verifier thread checks the certificate that replaces a message, instead of that message", () => {
+/** A block of the next epoch, whose invalid signatures do not count against its sender. */
+function nextEpochBlock(height: number): Uint8Array {
+  const record = checkpointOf(height);
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const finality = { ...record.checkpoint.finality, epoch: Epoch.of(1) };
+  const tips = [{ seq: Seq.of(0), digest: ROOT }];
+  const cut = { height: finality.height, parent: GENESIS, horizon: Nanos.of(1n), tips, recovery: undefined };
+  return encode(message, { kind: "block", cut, finality, batches: [] });
+}
+
+test.each([
+  ["different heights", (i: number) => i + 1],
+  ["one height", () => 1],
+])("N-623 a flood of blocks for %s is limited, and does not delay another peer's", async (_, heightOf) => {
+  const validator = must(createValidators()[0], "a validator");
+  const flooder = must(validator.others[0], "a peer").key;
+  const other = must(validator.others[1], "a peer").key;
+  const result = Promise.withResolvers<string>();
+  validator.verifyMessage.mockReturnValue(result.promise);
+  validator.start();
+
+  const flood = 3 * PENDING_MESSAGES_MAX;
+  for (let i = 0; i < flood; i++) validator.loop.receive(flooder, nextEpochBlock(heightOf(i)));
+  const honestBlock = nextEpochBlock(flood + 1);
+  validator.loop.receive(other, honestBlock);
+  await new Promise(setImmediate);
+
+  const dropped = () => validator.rejections.filter((it) => it === "VERIFIER_BUSY").length;
+  expect(dropped()).toBe(flood - PENDING_MESSAGES_MAX);
+  expect(validator.verifyMessage.mock.calls.length).toBeLessThanOrEqual(VERIFYING_MAX + 1);
+  expect(validator.verifyMessage).toHaveBeenCalledWith(honestBlock, expect.anything(), undefined);
+
+  result.resolve("BAD_SIGNATURE");
+  await new Promise(setImmediate);
+  const laterBlock = nextEpochBlock(flood + 2);
+  validator.loop.receive(flooder, laterBlock);
+  await new Promise(setImmediate);
+
+  expect(validator.verifyMessage).toHaveBeenLastCalledWith(laterBlock, expect.anything(), undefined);
+  expect(validator.faults).toEqual([]);
+});
+
+test("N-623 a peer's pending bytes are limited, but its first message can have any size", () => {
+  const queue = new VerificationQueue();
+  const [peer, other] = [keyOf(1), keyOf(2)];
+
+  expect(queue.reserve(peer, 2 * PENDING_BYTES_MAX)).toBe(true);
+  expect(queue.reserve(peer, 1)).toBe(false);
+  expect(queue.reserve(other, 1)).toBe(true);
+
+  queue.release(peer, 2 * PENDING_BYTES_MAX);
+  expect(queue.reserve(peer, 1)).toBe(true);
+});
+
+test("M-5 N-2 a verifier thread checks the certificate that replaces a message, instead of that message", async () => {
   const [validator, record, vote] = [must(createValidators()[0], "a validator"), checkpointOf(1), voteOf(1)];
   if (record.kind !== "checkpoint" || vote.kind !== "sent")
     throw new Error("expected a checkpoint and a vote");
@@ -500,6 +561,7 @@ test("M-5 N-2 a verifier thread checks the certificate that replaces a message, 
   validator.start();
 
   validator.loop.receive(must(validator.others[0], "a peer").key, encode(message, vote.message));
+  await new Promise(setImmediate);
 
   const certificate = encode(message, { kind: "finality", finality });
   expect(validator.verifyMessage).toHaveBeenCalledExactlyOnceWith(certificate, expect.anything(), undefined);
@@ -688,17 +750,13 @@ test("N-2 a message that only a wrongly predicted committee accepts never reache
   validator.loop = validator.createLoop(() => ({ step }));
   validator.start();
   validator.loop.executed(reportOf(keys));
-  const record = checkpointOf(1);
-  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
-  const finality = { ...record.checkpoint.finality, epoch: Epoch.of(1) };
-  const tips = [{ seq: Seq.of(0), digest: ROOT }];
-  const cut = { height: finality.height, parent: GENESIS, horizon: Nanos.of(1n), tips, recovery: undefined };
-  validator.verifyMessage.mockResolvedValueOnce(undefined).mockResolvedValueOnce("BAD_SIGNATURE");
-  validator.loop.receive(
-    must(keys[1], "a peer"),
-    encode(message, { kind: "block", cut, finality, batches: [] }),
-  );
+  const first = Promise.withResolvers<undefined>();
+  validator.verifyMessage.mockReturnValueOnce(first.promise).mockResolvedValueOnce("BAD_SIGNATURE");
+  validator.loop.receive(must(keys[1], "a peer"), nextEpochBlock(1));
+  await new Promise(setImmediate);
+
   validator.loop.executed(reportOf(keys, { nextValidators: keys.slice(1) }));
+  first.resolve(undefined);
   await new Promise(setImmediate);
   expect(validator.rejections).toEqual(["BAD_SIGNATURE"]);
   expect(step).not.toHaveBeenCalledWith(expect.objectContaining({ kind: "message" }));
