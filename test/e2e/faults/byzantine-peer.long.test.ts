@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test } from "vitest";
 import { RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";
@@ -6,6 +6,8 @@ import { launchNetwork } from "./support/fault-network.ts";
 
 /** `consensus.test.ts` runs each attack once. */
 const ROUNDS = 10;
+/** Verifying all of them would take minutes of CPU time. */
+const COSTLY_BLOCKS = 6_000;
 const MIB = 1_048_576;
 /** Allowed memory growth of the victim: the queues and windows of one peer, plus uncollected garbage. */
 const MEMORY_MAX = 400 * MIB;
@@ -62,4 +64,26 @@ test("under repeated attacks by a compromised validator, payments are finalized 
   } finally {
     await scenario.stop();
   }
+});
+
+test("N-623 during a flood of blocks that are costly to verify, payments are finalized and memory is bounded", async () => {
+  const network = await launchNetwork({ validators: 4, parameters: RAISED_BUDGET });
+  const scenario = await AttackScenario.start(network);
+  onTestFinished(() => scenario.stop());
+  await scenario.pay(20);
+  const before = await scenario.memoryOfVictim();
+
+  let isAttacking = true;
+  const attacking = scenario.attacker.sendCostlyBlocks(COSTLY_BLOCKS).finally(() => {
+    isAttacking = false;
+  });
+  let peak = 0;
+  while (isAttacking) {
+    await scenario.pay(3);
+    peak = Math.max(peak, await scenario.memoryOfVictim());
+  }
+  await attacking;
+
+  expect(peak - before).toBeLessThan(MEMORY_MAX);
+  expect(await network.metricsOf(0)).toMatch(/^touchmark_peer_messages_rejected_total.*"VERIFIER_BUSY"/m);
 });

@@ -48,6 +48,9 @@ export type VerifyCode =
   | "SET_CHANGE_MISSING"
   | "CERTIFICATE_MISMATCH";
 
+/** A forged message can have thousands of signatures, so verification ends with the first batch that fails. */
+const SIGNATURES_PER_BATCH = 128;
+
 /** Returns the committee of an epoch, if known. An earlier one also verifies finality, until the set changes. */
 export type CommitteeOf = (epoch: Epoch) => Committee | undefined;
 
@@ -110,9 +113,13 @@ export class MessageVerifier {
 
   private areSigned(items: readonly SignedItem[]): boolean {
     const [first] = items;
-    return items.length === 1 && first !== undefined
-      ? this.verifier.verify(first)
-      : this.verifier.verifyBatch(items).every((it) => it === 1);
+    if (items.length === 1 && first !== undefined) return this.verifier.verify(first);
+
+    for (let at = 0; at < items.length; at += SIGNATURES_PER_BATCH) {
+      const results = this.verifier.verifyBatch(items.slice(at, at + SIGNATURES_PER_BATCH));
+      if (!results.every((it) => it === 1)) return false;
+    }
+    return true;
   }
 }
 

@@ -27,6 +27,35 @@ describe("valid messages", () => {
   });
 });
 
+describe("a block with hundreds of signatures", () => {
+  const block = SAMPLES["block"];
+  if (block?.kind !== "block") throw new Error("expected a sample of a block");
+  const valid = core.must(block.batches[0], "a batch");
+  const forged = { ...valid, seq: core.Seq.of(valid.seq + 1) };
+  const batches = Array.from({ length: 300 }, () => valid);
+
+  test("M-2 is rejected for one false signature at any position", () => {
+    expect(verifyCode({ ...block, batches })).toBe("verified");
+    for (const at of [0, 127, 128, 299]) {
+      expect(verifyCode({ ...block, batches: batches.with(at, forged) }), `${at}`).toBe("BAD_SIGNATURE");
+    }
+  });
+
+  test("N-623 is rejected without checking most signatures, if the first is false", () => {
+    let checked = 0;
+    const counting = verifierOf(CHAIN, {
+      verify: (item) => nativeVerifier.verify(item),
+      verifyBatch(items) {
+        checked += items.length;
+        return nativeVerifier.verifyBatch(items);
+      },
+    });
+
+    expect(verifyCode({ ...block, batches: batches.with(0, forged) }, counting)).toBe("BAD_SIGNATURE");
+    expect(checked).toBeLessThan(batches.length / 2);
+  });
+});
+
 describe("replay across chains and epochs", () => {
   test.each(SIGNED)("M-1 %s is rejected on another chain", (_, message) => {
     const other = verifierOf({ ...CHAIN, chainId: "golden-chaim" });

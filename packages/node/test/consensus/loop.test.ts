@@ -39,12 +39,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
-import {
-  PENDING_BYTES_MAX,
-  PENDING_MESSAGES_MAX,
-  VERIFYING_MAX,
-  VerificationQueue,
-} from "../../src/consensus/verification-queue.ts";
+import { PENDING_MESSAGES_MAX, VERIFYING_MAX } from "../../src/consensus/verification-queue.ts";
 import { keyOf, turns, until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -534,18 +529,6 @@ test.each([
 
   expect(validator.verifyMessage).toHaveBeenLastCalledWith(laterBlock, expect.anything(), undefined);
   expect(validator.faults).toEqual([]);
-});
-
-test("N-623 a peer's pending bytes are limited, but its first message can have any size", () => {
-  const queue = new VerificationQueue();
-  const [peer, other] = [keyOf(1), keyOf(2)];
-
-  expect(queue.reserve(peer, 2 * PENDING_BYTES_MAX)).toBe(true);
-  expect(queue.reserve(peer, 1)).toBe(false);
-  expect(queue.reserve(other, 1)).toBe(true);
-
-  queue.release(peer, 2 * PENDING_BYTES_MAX);
-  expect(queue.reserve(peer, 1)).toBe(true);
 });
 
 test("M-5 N-2 a verifier thread checks the certificate that replaces a message, instead of that message", async () => {

@@ -78,7 +78,7 @@ class VerificationCache {
         return signatures.verify(item);
       },
       verifyBatch: (items) => {
-        this.signatureCount = items.length;
+        this.signatureCount += items.length;
         return signatures.verifyBatch(items);
       },
     });

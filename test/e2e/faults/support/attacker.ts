@@ -1,6 +1,19 @@
 import { connect, type Socket } from "node:net";
-import { type Committee, type Message, message, voteDigest } from "@touchmark/consensus";
-import { binary, Epoch, encode, Height, list, must, type Signer, toDigest, View } from "@touchmark/core";
+import { type Committee, cutDigest, type Message, message, voteDigest } from "@touchmark/consensus";
+import {
+  binary,
+  Epoch,
+  encode,
+  Height,
+  list,
+  must,
+  Nanos,
+  Seq,
+  type Signer,
+  toDigest,
+  View,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { framed, makeHello, RawPeer, type RawStream } from "../../../../packages/node/test/p2p/raw-peer.ts";
 
@@ -12,6 +25,8 @@ const RETRY_DELAY_MS = 100;
 const DISCONNECT_TIMEOUT_MS = 60_000;
 /** A stream that accepts no data for this long is considered throttled by its reader. */
 const STUCK_MS = 500;
+/** The most that the format of a block allows. */
+const BLOCK_BATCHES = 512;
 
 export const OTHER_CHAIN_ID = "elsewhere-0011223344556677";
 
@@ -126,6 +141,51 @@ export class Attacker {
       validator: must(validators.indexOf(signer.publicKey), "a validator index"),
       signature,
     };
+  }
+
+  /** Sends blocks of the next epoch with hundreds of false signatures each, which N-56 does not penalise. */
+  async sendCostlyBlocks(count: number): Promise<void> {
+    const { connection, streams } = await this.join();
+    const stream = must(streams["consensus"], "a stream");
+    for (let height = 1; height <= count; height++) {
+      await send(stream, 1, framed(encode(message, this.costlyBlock(Height.of(height)))));
+    }
+    await this.peer.end(connection);
+  }
+
+  private costlyBlock(height: Height): Message {
+    const { signer, chainId, validators } = this.options;
+    const epoch = Epoch.of(validators.epoch + 1);
+    const signature = signer.sign(ZERO_DIGEST);
+    const lane = validators.keyOf(must(validators.indexOf(signer.publicKey), "a validator index"));
+
+    const tips = [{ seq: Seq.of(0), digest: ZERO_DIGEST }];
+    const cut = { height, parent: ZERO_DIGEST, horizon: Nanos.of(1n), tips, recovery: undefined };
+    const finality = {
+      epoch,
+      height,
+      digest: cutDigest({ chainId, hasher: nativeHasher }, epoch, cut),
+      blockHash: ZERO_DIGEST,
+      stateRoot: ZERO_DIGEST,
+      validatorsSince: validators.epoch,
+      nextValidatorsHash: undefined,
+      liveHash: undefined,
+      signers: validators.keys.map((key) => ({
+        validator: must(validators.indexOf(key), "an index"),
+        signature,
+      })),
+    };
+
+    const batch = {
+      epoch,
+      lane,
+      seq: Seq.of(1),
+      prev: ZERO_DIGEST,
+      head: Nanos.of(1n),
+      sightings: [],
+      signature,
+    };
+    return { kind: "block", cut, finality, batches: Array.from({ length: BLOCK_BATCHES }, () => batch) };
   }
 
   /** Sends invalid transactions until the victim closes the connection. */
