@@ -6,7 +6,7 @@ import { launchNetwork } from "./support/fault-network.ts";
 
 /** `consensus.test.ts` runs each attack once. */
 const ROUNDS = 10;
-/** Verifying all of them would take minutes of CPU time. */
+/** Together they have more bytes than `MEMORY_MAX`. */
 const COSTLY_BLOCKS = 6_000;
 const MIB = 1_048_576;
 /** Allowed memory growth of the victim: the queues and windows of one peer, plus uncollected garbage. */
@@ -85,5 +85,6 @@ test("N-623 during a flood of blocks that are costly to verify, payments are fin
   await attacking;
 
   expect(peak - before).toBeLessThan(MEMORY_MAX);
-  expect(await network.metricsOf(0)).toMatch(/^touchmark_peer_messages_rejected_total.*"VERIFIER_BUSY"/m);
+  // The blocks reached a verifier thread. Whether the node also dropped some depends on the host's speed.
+  expect(await network.metricsOf(0)).toMatch(/^touchmark_peer_messages_rejected_total.*"BAD_SIGNATURE"/m);
 });

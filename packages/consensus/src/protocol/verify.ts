@@ -48,8 +48,8 @@ export type VerifyCode =
   | "SET_CHANGE_MISSING"
   | "CERTIFICATE_MISMATCH";
 
-/** A forged message can have thousands of signatures, so verification ends with the first batch that fails. */
-const SIGNATURES_PER_BATCH = 128;
+/** N-623: a forged message can have thousands of signatures, so verification ends with the first group that fails. */
+const SIGNATURES_PER_GROUP = 128;
 
 /** Returns the committee of an epoch, if known. An earlier one also verifies finality, until the set changes. */
 export type CommitteeOf = (epoch: Epoch) => Committee | undefined;
@@ -115,8 +115,8 @@ export class MessageVerifier {
     const [first] = items;
     if (items.length === 1 && first !== undefined) return this.verifier.verify(first);
 
-    for (let at = 0; at < items.length; at += SIGNATURES_PER_BATCH) {
-      const results = this.verifier.verifyBatch(items.slice(at, at + SIGNATURES_PER_BATCH));
+    for (let at = 0; at < items.length; at += SIGNATURES_PER_GROUP) {
+      const results = this.verifier.verifyBatch(items.slice(at, at + SIGNATURES_PER_GROUP));
       if (!results.every((it) => it === 1)) return false;
     }
     return true;
