@@ -47,6 +47,7 @@ import {
 import { VIEW_CHANGES_MAX } from "@touchmark/light";
 import type { Clock } from "../clock/clock.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { TimeBudgets } from "../runtime/time-budgets.ts";
 import { CommitteeRegistry, PeerHeights } from "./committees.ts";
 import { EarlyMessages } from "./early-messages.ts";
 import type {
@@ -104,6 +105,9 @@ type InputBody = Input extends infer I ? (I extends unknown ? Omit<I, "now"> : n
 /** Longer waits are split, because the node's clock may be adjusted in the meantime. */
 const WAIT_MAX_MS = 10_000;
 
+/** N-624: every vote, proposal and batch is smaller. */
+const SMALL_MESSAGE_BYTES_MAX = 64 * 1024;
+
 /** A checkpoint that replaces the WAL records before it, once the state at its height is durable. */
 interface Truncation {
   readonly height: Height;
@@ -152,6 +156,7 @@ export class ConsensusLoop {
   /** The blocks that a verifier thread is checking, by height. Each promise resolves to whether it was valid. */
   private readonly blockChecks = new Map<Height, Promise<boolean>>();
   private readonly verifications = new VerificationQueue();
+  private readonly largeMessages = new TimeBudgets();
   /** The number of effects that wait for the WAL. */
   private waitingEffects = 0;
   /** The finality certificate that became durable most recently. */
@@ -248,8 +253,23 @@ export class ConsensusLoop {
     }
   }
 
-  /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
+  /** N-624: the largest message can occupy this thread for about a second, so a limit on bytes is not enough. */
   receive(from: PeerKey, bytes: Uint8Array): void {
+    if (bytes.length <= SMALL_MESSAGE_BYTES_MAX) {
+      this.decodeAndVerify(from, bytes);
+      return;
+    }
+
+    if (this.largeMessages.isExhausted(from)) {
+      this.options.listener.rejected(from, "DECODER_BUSY");
+      return;
+    }
+
+    this.largeMessages.charge(from, () => this.decodeAndVerify(from, bytes));
+  }
+
+  /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
+  private decodeAndVerify(from: PeerKey, bytes: Uint8Array): void {
     if (this.early !== undefined && this.options.isMember?.(from) !== false && isAgreementMessage(bytes)) {
       this.early.add(from, bytes, this.options.clock.now());
     }
@@ -291,12 +311,23 @@ export class ConsensusLoop {
   private async receiveCostly(from: PeerKey, message: Message, bytes: Uint8Array): Promise<void> {
     if (!this.verifications.reserve(from, bytes.length)) {
       this.options.listener.rejected(from, "VERIFIER_BUSY");
+      this.receiveWithoutBatches(from, message);
       return;
     }
 
     if (message.kind === "block") await this.verifyBlock(from, message, bytes);
     else await this.verifyOffThread(from, message, bytes);
     this.verifications.release(from, bytes.length);
+  }
+
+  /**
+   * N-623: every copy of a large block could be dropped while other peers fill the queue. Without its batches, the
+   * block fits in its sender's guaranteed share, and the replica requests the batches by id.
+   */
+  private receiveWithoutBatches(from: PeerKey, message: Message): void {
+    if (message.kind !== "block" || message.batches.length === 0) return;
+
+    this.decodeAndVerify(from, encode(messageSchema, { ...message, batches: [] }));
   }
 
   /**

@@ -7,6 +7,7 @@ import {
   type Input,
   isValidatorIndex,
   isValidatorKey,
+  type LaneBatch,
   message,
   ownMessage,
   type PeerKey,
@@ -31,15 +32,20 @@ import {
   SIGNATURE_BYTES,
   toDigest,
   toSecretKey,
+  toTxid,
   utf8ToBytes,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
-import { PENDING_MESSAGES_MAX, VERIFYING_MAX } from "../../src/consensus/verification-queue.ts";
+import {
+  PENDING_MESSAGES_MAX,
+  TOTAL_BYTES_MAX,
+  VERIFYING_MAX,
+} from "../../src/consensus/verification-queue.ts";
 import { keyOf, turns, until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -63,6 +69,7 @@ class TestValidator {
   readonly certified: number[] = [];
   readonly faults: string[] = [];
   readonly verifyMessage = vi.fn((): Promise<string | undefined> => Promise.resolve(undefined));
+  readonly onDecoded = vi.fn();
   others: readonly TestValidator[] = [];
   readonly peerTimes: Nanos[] = [];
   final = 0;
@@ -95,6 +102,7 @@ class TestValidator {
       verifierPool: { verifyMessage: this.verifyMessage },
       listener: {
         event: () => undefined,
+        observed: this.onDecoded,
         pong: (_, { time }) => this.peerTimes.push(time),
         sighted: () => undefined,
         certified: ({ epoch }) => this.certified.push(epoch),
@@ -490,13 +498,22 @@ test.each([
 });
 
 /** A block of the next epoch, whose invalid signatures do not count against its sender. */
-function nextEpochBlock(height: number): Uint8Array {
+function nextEpochBlock(height: number, batches: readonly LaneBatch[] = []): Uint8Array {
   const record = checkpointOf(height);
   if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
   const finality = { ...record.checkpoint.finality, epoch: Epoch.of(1) };
   const tips = [{ seq: Seq.of(0), digest: ROOT }];
   const cut = { height: finality.height, parent: GENESIS, horizon: Nanos.of(1n), tips, recovery: undefined };
-  return encode(message, { kind: "block", cut, finality, batches: [] });
+  return encode(message, { kind: "block", cut, finality, batches });
+}
+
+/** Each batch takes about 45 KB. */
+function fullBatches(lane: ValidatorKey, count: number): readonly LaneBatch[] {
+  const head = processClock.now();
+  const sightings = Array.from({ length: 1_024 }, () => ({ txid: toTxid(ROOT), timestamp: head }));
+  const signature = new Uint8Array(SIGNATURE_BYTES);
+  const batch = { epoch: Epoch.of(1), lane, seq: Seq.of(1), prev: ROOT, head, sightings, signature };
+  return Array.from({ length: count }, () => batch);
 }
 
 test.each([
@@ -528,6 +545,51 @@ test.each([
   await new Promise(setImmediate);
 
   expect(validator.verifyMessage).toHaveBeenLastCalledWith(laterBlock, expect.anything(), undefined);
+  expect(validator.faults).toEqual([]);
+});
+
+test("N-623 a large block is verified without its batches while other peers fill the queue", async () => {
+  const validator = must(createValidators()[0], "a validator");
+  const honest = must(validator.others[0], "a peer").key;
+  const batches = fullBatches(honest, 32);
+  validator.verifyMessage.mockReturnValue(new Promise(() => undefined));
+  validator.start();
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+
+  const flood = nextEpochBlock(1, batches);
+  const flooders = Math.floor(TOTAL_BYTES_MAX / flood.length);
+  for (let i = 0; i < flooders; i++) validator.loop.receive(keyOf(100 + i), flood);
+  validator.loop.receive(honest, nextEpochBlock(2, batches));
+  await new Promise(setImmediate);
+
+  expect(validator.verifyMessage).toHaveBeenLastCalledWith(nextEpochBlock(2), expect.anything(), undefined);
+});
+
+test("N-624 attack: the large messages of three peers leave most of the thread's time, and do not limit a fourth", () => {
+  const validator = must(createValidators()[0], "a validator");
+  const honest = must(validator.others[0], "a peer").key;
+  const flooders = [keyOf(101), keyOf(102), keyOf(103)];
+  const large = nextEpochBlock(1, fullBatches(honest, 2));
+  validator.start();
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+
+  const decodeMs = 1_000;
+  const attackMs = 200 * decodeMs;
+  const endsAt = performance.now() + attackMs;
+  validator.onDecoded.mockImplementation(() => vi.advanceTimersByTime(decodeMs));
+  while (performance.now() < endsAt) {
+    for (const flooder of flooders) validator.loop.receive(flooder, large);
+    vi.advanceTimersByTime(decodeMs / 10);
+  }
+
+  const busyMs = validator.onDecoded.mock.calls.length * decodeMs;
+  expect(busyMs).toBeLessThan(attackMs / 3);
+
+  validator.onDecoded.mockReset();
+  validator.loop.receive(honest, large);
+  expect(validator.onDecoded).toHaveBeenCalledExactlyOnceWith(honest, expect.anything());
   expect(validator.faults).toEqual([]);
 });
 
