@@ -68,32 +68,39 @@ afterAll(() => TestNetwork.stopAll());
 
 test("E-10 a vote changes the timeout of a running validator", () => expectSettings(0));
 
-test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follower serves one without a validator link", async () => {
+test("Y-1 a node without a validator link syncs from a follower, and bans a peer that sends corrupt chunks", async () => {
+  // The honest peer must lack the first blocks. Otherwise block sync could finish before state sync starts.
+  const honest = await network.addNode([0]);
+  const file = join(network.directory, "first-snapshot");
+  await nodeCommand("snapshot", "export", "--home", network.homeOf(0), "--to", file);
+  await nodeCommand("snapshot", "import", "--home", network.homeOf(honest), "--snapshot", file);
+  await network.startNodes([honest], ...SERVES_FOLLOWERS);
+
+  // It can serve only a snapshot that it has taken itself.
+  await network.pay(0);
+  await network.expectAtHead([honest]);
+  while ((await network.heightOf(honest)) <= STATE_SYNC_HEIGHT + TEST_PARAMS.snapshotEvery)
+    await network.pay(honest);
+
   const corrupt = await network.addNode([]);
   onTestFinished(await serveCorruptState(network, corrupt));
-  const node = await network.addNode([0, corrupt]);
-  const last = await network.addNode([node]);
-  // The validator waits, so that the corrupt peer is connected when the download starts.
-  network.signal(0, "SIGSTOP");
-  await network.startNodes([node], ...SERVES_FOLLOWERS);
+  const node = await network.addNode([honest, corrupt]);
+
+  // The honest peer waits, so that the corrupt one is connected when the download starts.
+  network.signal(honest, "SIGSTOP");
+  await network.startNodes([node], "--p2p-dial-validators", "false");
   await network.untilLogged(node, "peer up");
-  network.signal(0, "SIGCONT");
+  network.signal(honest, "SIGCONT");
+
   await network.untilLogged(node, "state sync complete");
   expect(network.outputOf(node)).toMatch(/a peer sent an invalid snapshot chunk/);
   expect(network.outputOf(node)).toMatch(/"banned".*"CHUNK"/);
-  await network.pay(node);
-  await network.expectAtHead([node]);
-  await expect(network.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
 
-  // The only peer lacks the first blocks. Otherwise block sync could finish before state sync starts.
-  while ((await network.heightOf(node)) < STATE_SYNC_HEIGHT + TEST_PARAMS.snapshotEvery)
-    await network.pay(node);
-  await network.startNodes([last], "--p2p-dial-validators", "false");
-  await network.untilLogged(last, "state sync complete");
   await network.pay(0);
-  await network.expectAtHead([node, last]);
-  await expectSettings(last);
-  for (const it of [node, last]) await network.kill(it);
+  await network.expectAtHead([honest, node]);
+  await expect(network.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
+  await expectSettings(node);
+  for (const it of [honest, node]) await network.kill(it);
 });
 
 test("Y-1 a new follower that keeps the history replays every block", async () => {
