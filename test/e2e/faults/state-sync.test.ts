@@ -76,7 +76,7 @@ test("Y-1 a node without a validator link syncs from a follower, and bans a peer
   await nodeCommand("snapshot", "import", "--home", network.homeOf(honest), "--snapshot", file);
   await network.startNodes([honest], ...SERVES_FOLLOWERS);
 
-  // It can serve only a snapshot that it has taken itself.
+  // The honest peer needs new blocks, so that it takes a snapshot of its own.
   await network.pay(0);
   await network.expectAtHead([honest]);
   while ((await network.heightOf(honest)) <= STATE_SYNC_HEIGHT + TEST_PARAMS.snapshotEvery)

@@ -105,7 +105,7 @@ type InputBody = Input extends infer I ? (I extends unknown ? Omit<I, "now"> : n
 /** Longer waits are split, because the node's clock may be adjusted in the meantime. */
 const WAIT_MAX_MS = 10_000;
 
-/** N-624: every vote, proposal and batch is smaller. */
+/** N-624: messages up to this size have no time limit. They include every vote, proposal and batch. */
 const SMALL_MESSAGE_BYTES_MAX = 64 * 1024;
 
 /** A checkpoint that replaces the WAL records before it, once the state at its height is durable. */
