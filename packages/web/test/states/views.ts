@@ -2,6 +2,7 @@
 import { shortIdText } from "@touchmark/client/text";
 import { readInbox } from "@touchmark/tasks/internal/overview";
 import type { ShownState } from "@touchmark/tasks/internal/reads";
+import type { Element } from "happy-dom";
 import { h } from "preact";
 import type { TestDevnet } from "../../../../test/support/devnet.ts";
 import type { StateCase } from "../../../../test/support/domains/domain.ts";
@@ -62,10 +63,24 @@ export async function inboxDisagreements(devnet: TestDevnet, kind: StateCase, { 
   return disagreements;
 }
 
-/** The first badge in an element of a page. In a table's row, only the status column counts. */
-async function firstBadge(screen: Screen, path: string, selector: string): Promise<string> {
+function nextPagePath(screen: Screen): string | undefined {
+  const links = [...screen.body.querySelectorAll('nav[aria-label="Pages"] a')];
+  return links.find((it) => it.textContent === "Next page")?.getAttribute("href") ?? undefined;
+}
+
+/** Follows a list's pages, because random ids decide which record is the sample and which page has it. */
+async function findElement(screen: Screen, path: string, selector: string): Promise<Element | undefined> {
   await screen.show(h(Pages, {}), path);
   const element = screen.body.querySelector(selector);
+  if (element !== null) return element;
+
+  const next = nextPagePath(screen);
+  return next === undefined ? undefined : await findElement(screen, next, selector);
+}
+
+/** The first badge in an element of a page. In a table's row, only the status column counts. */
+async function firstBadge(screen: Screen, path: string, selector: string): Promise<string> {
+  const element = await findElement(screen, path, selector);
   const headers = [...(element?.closest("table")?.querySelectorAll("thead th") ?? [])];
   const cell = element?.children[headers.findIndex((it) => it.textContent === "Status")];
   return (cell ?? element)?.querySelector(".badge")?.textContent ?? MISSING;
