@@ -17,16 +17,13 @@ test("N-378 an open page notices a later ledger version, even if it cannot read 
     Promise.resolve(Response.json({}, { headers: { [LEDGER_VERSION_HEADER]: `${version}` } }));
   watchLedger(() => new Api({ url: "http://node", fetch }));
 
-  // A poll ends by setting the timer of the next one.
-  const untilPolled = () => expect.poll(() => vi.getTimerCount()).toBe(1);
-  await untilPolled();
-  expect(isAppOutdated.value).toBe(false);
+  const isOutdatedAfterTimer = async () => {
+    await vi.advanceTimersToNextTimerAsync();
+    return isAppOutdated.value;
+  };
 
   for (const reported of [LEDGER_VERSION + 1, LEDGER_VERSION]) {
     version = reported;
-    vi.advanceTimersToNextTimer();
-    await untilPolled();
-
-    expect(isAppOutdated.value).toBe(reported > LEDGER_VERSION);
+    await expect.poll(isOutdatedAfterTimer).toBe(reported > LEDGER_VERSION);
   }
 });

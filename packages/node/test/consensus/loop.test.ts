@@ -37,7 +37,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
@@ -118,6 +118,9 @@ class TestValidator {
         halted: (diagnosis) => this.halts.push(diagnosis),
       },
     });
+    // A loop that kept running would set timers during other test files, and disturb their fake timers.
+    onTestFinished(() => loop.stop());
+
     this.mempool.onFetch = (txids) => {
       for (const txid of txids) {
         const known = submitted.get(bytesToKey(txid));
@@ -193,10 +196,6 @@ function submit(count: number, name: string): void {
     for (const validator of validators) validator.receiveTransaction(bytes, validUntil);
   }
 }
-
-afterEach(() => {
-  for (const validator of validators) validator.loop.stop();
-});
 
 test("N-1 four loops on a real clock deliver the same blocks, reach the same state and finalise it", async () => {
   validators = createValidators();
