@@ -65,7 +65,8 @@ export async function inboxDisagreements(devnet: TestDevnet, kind: StateCase, { 
 
 function nextPagePath(screen: Screen): string | undefined {
   const links = [...screen.body.querySelectorAll('nav[aria-label="Pages"] a')];
-  return links.find((it) => it.textContent === "Next page")?.getAttribute("href") ?? undefined;
+  const next = links.find((it) => it.textContent === "Next page");
+  return next?.getAttribute("href") ?? undefined;
 }
 
 /** Follows a list's pages, because random ids decide which record is the sample and which page has it. */
